@@ -31,6 +31,11 @@ public interface DiskFitness {
         return true;
     }
 
+    /** How long the longest write or sync of the last second or two took, to about 50 ms. */
+    default int syncMillis() {
+        return 0;
+    }
+
     /** Whether there is room for what only saves time later, such as snapshots. */
     default boolean hasRoom() {
         return true;

@@ -40,6 +40,9 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     /** Covers the acknowledgements under way between the farthest regions, and the word to the heir. */
     static final long HAND_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    /** Longer than the time between two writes of the probe. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final DiskRules rules;
     private final Supplier<OptionalLong> logBusySince;
     private final Supplier<OptionalLong> probeBusySince;
@@ -54,6 +57,9 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     private final Counter stalls;
     private volatile View view = new View(StallJudge.Phase.WELL, 0, 0, SpaceJudge.Room.ENOUGH, -1, 0);
     private volatile long reserveBytes;
+    private volatile long recentAgeNanos;
+    private volatile long earlierAgeNanos;
+    private long recentSinceNanos;
     private Runnable onStall = () -> {};
     private Consumer<String> onEnd = reason -> {};
     private boolean ended;
@@ -92,6 +98,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         this.probeBusySince = probeBusySince;
         this.freeBytes = freeBytes;
         this.time = time;
+        this.recentSinceNanos = time.nanoTime();
         this.stall = new StallJudge(rules.stallAfter().toNanos());
         this.space = new SpaceJudge(rules);
         this.thread = Executors.newSingleThreadScheduledExecutor(named("skein-" + node + "-disk"));
@@ -143,6 +150,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     void tick() {
         long now = time.nanoTime();
         long age = Math.max(logAge.look(now, logBusySince.get()), probeAge.look(now, probeBusySince.get()));
+        rememberAge(age, now);
         View before = view;
         StallJudge.Phase phase = stall.judge(now, age);
         long free = freeBytes.get().orElse(-1);
@@ -156,6 +164,17 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         if (tooLong && !ended) {
             ended = true;
             onEnd.accept(report().text());
+        }
+    }
+
+    /** Keeps the highest age of this period and of the one before. */
+    private void rememberAge(long ageNanos, long nowNanos) {
+        if (nowNanos - recentSinceNanos >= RECENT_NANOS) {
+            recentSinceNanos = nowNanos;
+            earlierAgeNanos = recentAgeNanos;
+            recentAgeNanos = ageNanos;
+        } else {
+            recentAgeNanos = Math.max(recentAgeNanos, ageNanos);
         }
     }
 
@@ -216,6 +235,11 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     public boolean wantsLeadership() {
         View now = view;
         return now.phase == StallJudge.Phase.WELL && now.room == SpaceJudge.Room.ENOUGH;
+    }
+
+    @Override
+    public int syncMillis() {
+        return (int) TimeUnit.NANOSECONDS.toMillis(Math.max(recentAgeNanos, earlierAgeNanos));
     }
 
     @Override

@@ -45,12 +45,13 @@ final class ControlTicker {
     private final VoterHealth health;
     private CompletableFuture<?> choosing = CompletableFuture.completedFuture(null);
 
-    ControlTicker(ControlGroup control, ControlBirth birth, RaftLinks links, ReplicationConfig config) {
+    ControlTicker(
+            ControlGroup control, ControlBirth birth, RaftLinks links, LeaderChoice choice, ReplicationConfig config) {
         this.control = control;
         this.birth = birth;
         this.config = config;
         this.self = new NodeId(config.self().getNode());
-        this.choice = new LeaderChoice(self, new PeerFitness(self, links, config.time()));
+        this.choice = choice;
         this.links = links;
         this.health = new VoterHealth(self, links, config.time());
         this.disk = links.disk();

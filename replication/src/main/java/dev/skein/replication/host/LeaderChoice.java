@@ -1,9 +1,11 @@
 package dev.skein.replication.host;
 
 import dev.skein.core.NodeId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Who should lead a group, as its leader sees it: of the voters that can, the one that most others can hear, and of several the first in the
@@ -18,8 +20,14 @@ final class LeaderChoice {
         /** Whether a node can be handed leadership now. */
         boolean canLead(NodeId node);
 
-        /** Whether it can, and has been able to for so long that leadership may move without need. */
+        /** Whether it can, and has had time to catch up. */
         boolean isFit(NodeId node);
+
+        /** Whether it is fit, is not slow and has passed its probation, so that leadership may move without need. */
+        boolean isTrusted(NodeId node);
+
+        /** Whether this node is much slower than most others. */
+        boolean isSelfSlow();
 
         /** Whether one node hears another; either may be this one. */
         boolean hears(NodeId node, NodeId other);
@@ -41,7 +49,18 @@ final class LeaderChoice {
      * @param selfMayStay whether this node may keep leaderships that another node could have
      */
     Optional<NodeId> wanted(List<String> voters, Set<String> draining, boolean selfMayStay) {
-        List<NodeId> all = voters.stream().map(NodeId::new).toList();
+        List<NodeId> all = voters.stream()
+                .map(NodeId::new)
+                .sorted(Comparator.comparing(voter -> voter.equals(self) && sight.isSelfSlow()))
+                .toList();
+        Optional<NodeId> trusted = best(all, draining, selfMayStay, sight::isTrusted);
+        return trusted.isEmpty() && mustLeave(voters, draining, selfMayStay)
+                ? best(all, draining, selfMayStay, sight::isFit)
+                : trusted;
+    }
+
+    private Optional<NodeId> best(
+            List<NodeId> all, Set<String> draining, boolean selfMayStay, Predicate<NodeId> eligible) {
         long unheardHere = unheard(self, all);
         NodeId best = self;
         long leastUnheard = Long.MAX_VALUE;
@@ -52,7 +71,7 @@ final class LeaderChoice {
             long unheard = voter.equals(self) ? unheardHere : unheard(voter, all);
             boolean can = voter.equals(self)
                     ? selfMayStay
-                    : sight.isFit(voter) || unheard < unheardHere && sight.canLead(voter);
+                    : eligible.test(voter) || unheard < unheardHere && sight.canLead(voter);
             if (can && !draining.contains(voter.value()) && unheard < leastUnheard) {
                 leastUnheard = unheard;
                 best = voter;
@@ -63,10 +82,12 @@ final class LeaderChoice {
 
     /** Whether there is more than a preference against this node as the leader. Parameters as for {@link #wanted}. */
     boolean isUrgent(List<String> voters, Set<String> draining, boolean selfMayStay) {
-        return !selfMayStay
-                || draining.contains(self.value())
-                || !voters.contains(self.value())
+        return mustLeave(voters, draining, selfMayStay)
                 || unheard(self, voters.stream().map(NodeId::new).toList()) > 0;
+    }
+
+    private boolean mustLeave(List<String> voters, Set<String> draining, boolean selfMayStay) {
+        return !selfMayStay || draining.contains(self.value()) || !voters.contains(self.value());
     }
 
     private long unheard(NodeId node, List<NodeId> voters) {

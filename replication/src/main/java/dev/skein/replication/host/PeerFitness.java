@@ -6,6 +6,7 @@ import dev.skein.replication.jraft.rpc.RaftLinks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,6 +21,7 @@ final class PeerFitness implements LeaderChoice.Sight {
     private final RaftLinks links;
     private final TimeSource time;
     private final Map<NodeId, Long> upSince = new HashMap<>();
+    private final Map<NodeId, Probation> probations = new HashMap<>();
 
     PeerFitness(NodeId self, RaftLinks links, TimeSource time) {
         this.self = self;
@@ -33,13 +35,36 @@ final class PeerFitness implements LeaderChoice.Sight {
      */
     List<State> observe(List<NodeId> nodes) {
         nodes.forEach(links::connect);
+        probations.keySet().retainAll(Set.copyOf(nodes));
+        boolean hearsAny = nodes.stream().anyMatch(links::hears);
+        nodes.forEach(node -> updateProbation(node, hearsAny));
         return nodes.stream()
-                .map(node -> new State(isFit(node), canLead(node), links.unheardBy(node)))
+                .map(node -> new State(isFit(node), isTrusted(node), canLead(node), links.unheardBy(node)))
                 .toList();
     }
 
+    private void updateProbation(NodeId node, boolean hearsAny) {
+        Probation probation = probations.computeIfAbsent(node, unknown -> new Probation());
+        if (links.mayLead(node) && !links.isSlow(node)) {
+            probation.healthy(links.processId(node), time.nanoTime());
+        } else {
+            probation.unhealthy(hearsAny, time.nanoTime());
+        }
+    }
+
+    @Override
+    public boolean isTrusted(NodeId node) {
+        Probation probation = probations.get(node);
+        return isFit(node) && probation != null && probation.isPassed(time.nanoTime());
+    }
+
+    @Override
+    public boolean isSelfSlow() {
+        return links.isSlow(self);
+    }
+
     /** What the choice of a leader knows about one node. */
-    record State(boolean fit, boolean canLead, List<String> unreachable) {}
+    record State(boolean fit, boolean trusted, boolean canLead, List<String> unreachable) {}
 
     @Override
     public boolean hears(NodeId node, NodeId other) {

@@ -233,7 +233,7 @@ final class RunningNode {
         ShardHost host =
                 new ShardHost(config, present, requireNonNull(store, "store"), threads, storage, watch, erasure);
         shards = host;
-        ControlTicker ticker = new ControlTicker(group, birth, present.links(), config);
+        ControlTicker ticker = new ControlTicker(group, birth, present.links(), host.leaderChoice(), config);
         ticker.start(threads);
         host.compareStates();
         threads.repeat(1_000, 1_000, "forgetting removed nodes failed", () -> {

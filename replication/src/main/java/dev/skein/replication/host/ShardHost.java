@@ -175,6 +175,11 @@ final class ShardHost {
         threads.repeat(TICK_MILLIS, TICK_MILLIS, "shard maintenance failed", this::look);
     }
 
+    /** Kept up to date by this host's tick; for the host thread only. */
+    LeaderChoice leaderChoice() {
+        return choice;
+    }
+
     Map<ShardId, HostedShard> shards() {
         return shards;
     }
@@ -358,7 +363,11 @@ final class ShardHost {
         }
         List<NodeId> others = present.others(self);
         List<HostedShard> due = visits.due(
-                List.of(present, fitness.observe(others), disk.report().condition()),
+                List.of(
+                        present,
+                        fitness.observe(others),
+                        fitness.isSelfSlow(),
+                        disk.report().condition()),
                 environment.clock().wallMillis());
         tickAll(due);
         for (HostedShard hosted : due) {

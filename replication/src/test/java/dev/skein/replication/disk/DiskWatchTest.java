@@ -79,6 +79,18 @@ class DiskWatchTest {
     }
 
     @Test
+    void aSlowSyncIsRememberedUntilTheNextProbeAndThenForgotten() {
+        begin();
+        look(300);
+        busySince = OptionalLong.empty();
+        look(900);
+        assertEquals(300, watch.syncMillis());
+
+        look(1_500);
+        assertEquals(0, watch.syncMillis());
+    }
+
+    @Test
     void littleRoomIsToldInBytes() {
         freeBytes = 900;
         look(50);

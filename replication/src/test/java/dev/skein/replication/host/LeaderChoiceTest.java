@@ -17,6 +17,8 @@ class LeaderChoiceTest {
 
     private final Set<String> fit = new HashSet<>(VOTERS);
     private final Set<String> back = new HashSet<>();
+    private final Set<String> onProbation = new HashSet<>();
+    private final Set<String> slow = new HashSet<>();
     private final Set<String> deaf = new HashSet<>();
 
     @Test
@@ -85,6 +87,28 @@ class LeaderChoiceTest {
         assertTrue(choice.isUrgent(VOTERS, Set.of(), true), "a partial partition");
     }
 
+    @Test
+    void aSlowHomeStepsAsideAndGetsNothingBack() {
+        slow.add("us-a");
+        assertEquals(Optional.of("eu-a"), wanted("us-a"));
+        assertEquals(Optional.empty(), wanted("eu-a"));
+        assertEquals(Optional.of("ap-a"), wanted("eu-a", Set.of("eu-a"), true));
+    }
+
+    @Test
+    void aSlowNodeStaysWhenItAloneReachesAllVoters() {
+        slow.add("us-a");
+        cut("eu-a", "ap-a");
+        assertEquals(Optional.empty(), wanted("us-a"));
+    }
+
+    @Test
+    void probationDoesNotBlockADrain() {
+        onProbation.addAll(List.of("us-a", "ap-a"));
+        assertEquals(Optional.empty(), wanted("eu-a"));
+        assertEquals(Optional.of("us-a"), wanted("eu-a", Set.of("eu-a"), true));
+    }
+
     private void cut(String one, String other) {
         deaf.add(one + other);
         deaf.add(other + one);
@@ -108,6 +132,16 @@ class LeaderChoiceTest {
             @Override
             public boolean isFit(NodeId node) {
                 return fit.contains(node.value());
+            }
+
+            @Override
+            public boolean isTrusted(NodeId node) {
+                return isFit(node) && !onProbation.contains(node.value()) && !slow.contains(node.value());
+            }
+
+            @Override
+            public boolean isSelfSlow() {
+                return slow.contains(self);
             }
 
             @Override

@@ -7,6 +7,7 @@ import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.replication.jraft.stream.LinkLimits;
 import dev.skein.replication.jraft.stream.OutgoingStream;
 import dev.skein.replication.jraft.stream.SerialLanes;
+import dev.skein.wire.ArrivingBytes;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +30,8 @@ public final class EntryFetch implements AutoCloseable {
     void start(OutgoingStream link, FetchEntriesRequest request) {
         RaftLinkGrpc.newStub(link.channel())
                 .withMaxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
-                .fetchEntries(request, new Responses(link));
+                .withInterceptors(new ArrivingBytes(link::heard))
+                .fetchEntries(request, new Responses());
     }
 
     /** Ends the fetch before it started. */
@@ -73,11 +75,6 @@ public final class EntryFetch implements AutoCloseable {
     }
 
     private final class Responses implements ClientResponseObserver<FetchEntriesRequest, FetchedEntries> {
-        private final OutgoingStream link;
-
-        Responses(OutgoingStream link) {
-            this.link = link;
-        }
 
         @Override
         public void beforeStart(ClientCallStreamObserver<FetchEntriesRequest> stream) {
@@ -87,7 +84,6 @@ public final class EntryFetch implements AutoCloseable {
 
         @Override
         public void onNext(FetchedEntries message) {
-            link.heard();
             execute(() -> take(message));
         }
 

@@ -10,6 +10,7 @@ import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.proto.replication.v1.FetchEntriesRequest;
 import dev.skein.proto.replication.v1.HandOver;
 import dev.skein.proto.replication.v1.LinkFrame;
+import dev.skein.proto.replication.v1.NodeLatency;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.RaftPeers;
@@ -17,6 +18,7 @@ import dev.skein.replication.jraft.patch.JRaftProperties;
 import dev.skein.replication.jraft.patch.SenderGate;
 import dev.skein.replication.jraft.stream.CommitPush;
 import dev.skein.replication.jraft.stream.InboundLinks;
+import dev.skein.replication.jraft.stream.LatencyWatch;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
 import dev.skein.replication.jraft.stream.LinkFence;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -83,7 +86,11 @@ public final class RaftLinks implements AutoCloseable {
         AnswerTimes answerTimes = new AnswerTimes(environment.time()::nanoTime, this::responsiveUntilNanos);
         LinkMetrics metrics = new LinkMetrics(environment.metrics());
         metrics.answerMillis(answerTimes::typicalMillis);
-        setup = new LinkSetup(config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence);
+        LatencyWatch latency =
+                new LatencyWatch(environment.disk(), environment.time().nanoTime());
+        long processId = ThreadLocalRandom.current().nextLong();
+        setup = new LinkSetup(
+                config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence, latency, processId);
         requests = new RaftRequests(setup, new SenderGate(environment.time()));
         service = new LinkService(setup, requests, inbound);
         tickedNanos = environment.time().nanoTime();
@@ -174,6 +181,20 @@ public final class RaftLinks implements AutoCloseable {
     public boolean mayLead(NodeId peer) {
         PeerLink link = peers.get(peer);
         return link != null && link.isUp() && !link.isReluctant() && hears(peer);
+    }
+
+    /** Whether a node, which may be this one, is much slower than most others. See {@link LatencyWatch}. */
+    public boolean isSlow(NodeId node) {
+        PeerLink link = peers.get(node);
+        return node.equals(setup.config().self())
+                ? setup.latency().isSlow()
+                : link != null && link.latency().filter(NodeLatency::getSlow).isPresent();
+    }
+
+    /** Changes when the peer restarts. */
+    public long processId(NodeId peer) {
+        PeerLink link = peers.get(peer);
+        return link == null ? 0 : link.processId();
     }
 
     /** Whether a peer has given a sign of life lately. */
@@ -365,6 +386,7 @@ public final class RaftLinks implements AutoCloseable {
         try {
             peers.values().forEach(link -> link.tick(now, stalled));
             inbound.tick();
+            setup.latency().tick(peers.values(), now);
             unheard = peers.entrySet().stream()
                     .filter(peer -> peer.getValue().isUnheard(now))
                     .map(peer -> peer.getKey().value())

@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.stream;
 
+import com.google.protobuf.ByteString;
 import dev.skein.proto.replication.v1.LinkFrame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,13 +54,46 @@ final class FrameQueue {
         pushes.put(push.group(), push);
     }
 
-    /** The next frames to send together: at least one if any waits, and then no more than the bytes allow. */
-    synchronized List<LinkFrame> poll(int bytesMax) {
+    /**
+     * One message.
+     *
+     * @param fragment the next part of a frame that a later message completes; often empty
+     * @param dataBytes of the appends and files in it, the fragment included
+     * @param firstDataCall the call of the first of those; 0 without any
+     */
+    record Batch(List<LinkFrame> frames, ByteString fragment, long dataBytes, long firstDataCall) {}
+
+    /**
+     * The next frames to send together: at least one if any may leave, and then no more than the bytes allow.
+     *
+     * @param dataRoom the bytes of appends and files that may leave now
+     * @param splits whether a frame above {@code dataRoom} leaves in fragments, and not whole
+     */
+    synchronized Batch poll(int bytesMax, int dataRoom, boolean splits) {
         List<LinkFrame> batch = new ArrayList<>();
         long room = drain(control, bytesMax, batch);
         room = drainPushes(room, batch);
-        drain(data, room, batch);
-        return batch;
+        LinkFrame first = data.peek();
+        if (first == null || dataRoom == 0) {
+            return new Batch(batch, ByteString.EMPTY, 0, 0);
+        }
+        if (splits && first.getBody().size() > dataRoom) {
+            return new Batch(batch, split(dataRoom), dataRoom, first.getCallId());
+        }
+        long before = dataBytes;
+        drain(data, Math.min(room, dataRoom), batch);
+        return new Batch(batch, ByteString.EMPTY, before - dataBytes, first.getCallId());
+    }
+
+    /** Takes the first bytes of the first data frame, and leaves the rest in its place. */
+    private ByteString split(int bytes) {
+        LinkFrame frame = data.remove();
+        data.addFirst(frame.toBuilder()
+                .setBody(frame.getBody().substring(bytes))
+                .setAfterFragments(true)
+                .build());
+        dataBytes -= bytes;
+        return frame.getBody().substring(0, bytes);
     }
 
     private long drain(ArrayDeque<LinkFrame> queue, long room, List<LinkFrame> batch) {

@@ -2,9 +2,11 @@ package dev.skein.replication.jraft.stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
@@ -32,6 +34,9 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private final InboundLinks links;
     private final ByteBudget budget = new ByteBudget(LinkLimits.INBOUND_BYTES_MAX);
     private final Beats beats = new Beats();
+    /** The beginning of a frame that a later message completes. */
+    private ByteString fragments = ByteString.EMPTY;
+
     private volatile Executor eventLoop;
     private volatile boolean closed;
     private volatile @Nullable PeerId peer;
@@ -74,7 +79,19 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         }
         setup.answerTimes().told(RaftPeers.node(peer()), message.getAnswerMillis());
         metrics().received(message.getFramesCount(), message.getSerializedSize());
-        message.getFramesList().forEach(this::handle);
+        message.getFramesList().forEach(frame -> handle(frame.getAfterFragments() ? joined(frame) : frame));
+        fragments = fragments.concat(message.getFragment());
+        if (fragments.size() > Limits.GRPC_MESSAGE_BYTES_MAX) {
+            close(Status.RESOURCE_EXHAUSTED.withDescription(
+                    Checks.text("bytes of fragments", fragments.size(), "at most " + Limits.GRPC_MESSAGE_BYTES_MAX)));
+        }
+    }
+
+    private LinkFrame joined(LinkFrame last) {
+        LinkFrame whole =
+                last.toBuilder().setBody(fragments.concat(last.getBody())).build();
+        fragments = ByteString.EMPTY;
+        return whole;
     }
 
     private boolean closeIfFenced(PeerId sender) {
@@ -111,9 +128,8 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
             close(Status.RESOURCE_EXHAUSTED.withDescription("too many links"));
             return false;
         }
-        responses.onNext(LinkFrames.newBuilder()
-                .setHello(OutgoingStream.hello(setup.config()))
-                .build());
+        responses.onNext(
+                LinkFrames.newBuilder().setHello(OutgoingStream.hello(setup)).build());
         writer = new LinkWriter(responses, eventLoop, setup, 0, metrics(), this::broken);
         return true;
     }

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  *
  * @param unheard nodes of which this one has heard nothing for about a second
  * @param fence the one in force
+ * @param processId random, so that peers can tell a restart from an interrupted link
  */
 public record LinkSetup(
         LinkConfig config,
@@ -19,7 +20,9 @@ public record LinkSetup(
         LinkMetrics metrics,
         AnswerTimes answerTimes,
         Supplier<List<String>> unheard,
-        Supplier<LinkFence> fence) {
+        Supplier<LinkFence> fence,
+        LatencyWatch latency,
+        long processId) {
 
     public DiskFitness disk() {
         return environment.disk();

@@ -1,20 +1,26 @@
 package dev.skein.replication.jraft.stream;
 
+import com.google.protobuf.ByteString;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import io.grpc.stub.CallStreamObserver;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only writer of one stream's frames. Whatever waits is sent in one message as soon as the stream is ready; a heartbeat on
  * an idle stream waits a moment for others. It writes on the connection's event loop. The hello is sent before the writer starts.
  */
 final class LinkWriter {
+
+    /** The call id of the window's probes. They are pings, so every release answers them. */
+    static final long PROBE_CALL = Long.MAX_VALUE;
+
+    private static final LinkFrame PROBE = new RaftMessage(LinkFrame.Kind.PING, "", ByteString.EMPTY).frame(PROBE_CALL);
 
     private final CallStreamObserver<LinkFrames> stream;
     private final FrameQueue queue =
@@ -25,6 +31,11 @@ final class LinkWriter {
     private final Consumer<Throwable> onFailure;
     private final SerialTask drain;
     private final AtomicBoolean holding = new AtomicBoolean();
+
+    /** Null for responses, which the caller paces by its requests. */
+    private volatile @Nullable SendWindow window;
+
+    private volatile boolean splits;
 
     LinkWriter(
             CallStreamObserver<LinkFrames> stream,
@@ -39,6 +50,12 @@ final class LinkWriter {
         this.metrics = metrics;
         this.onFailure = onFailure;
         this.drain = new SerialTask(eventLoop, this::drain);
+    }
+
+    /** Paces appends by a window. Call it before the first frame is queued. */
+    void pace(SendWindow by, boolean peerJoinsFragments) {
+        splits = peerJoinsFragments;
+        window = by;
     }
 
     /** Queues a frame; false when the queue is full. */
@@ -94,21 +111,34 @@ final class LinkWriter {
         drain.signal();
     }
 
+    private LinkFrames.Builder next() {
+        SendWindow pace = window;
+        FrameQueue.Batch batch =
+                queue.poll(LinkLimits.MESSAGE_BYTES, pace == null ? Integer.MAX_VALUE : pace.room(), splits);
+        LinkFrames.Builder message =
+                LinkFrames.newBuilder().addAllFrames(batch.frames()).setFragment(batch.fragment());
+        if (pace != null
+                && pace.send(
+                        batch.dataBytes(), batch.firstDataCall(), setup.time().nanoTime())) {
+            message.addFrames(PROBE);
+        }
+        return message;
+    }
+
     private void drain() {
         try {
             while (stream.isReady()) {
-                List<LinkFrame> frames = queue.poll(LinkLimits.MESSAGE_BYTES);
-                if (frames.isEmpty()) {
+                LinkFrames.Builder next = next();
+                if (next.getFramesCount() == 0 && next.getFragment().isEmpty()) {
                     return;
                 }
-                LinkFrames message = LinkFrames.newBuilder()
-                        .addAllFrames(frames)
-                        .setReluctant(!setup.disk().wantsLeadership())
+                setup.latency().own().ifPresent(next::setLatency);
+                LinkFrames message = next.setReluctant(!setup.disk().wantsLeadership())
                         .addAllUnheard(setup.unheard().get())
                         .setAnswerMillis((int) setup.answerTimes().typicalMillis())
                         .build();
                 stream.onNext(message);
-                metrics.sent(frames.size(), message.getSerializedSize());
+                metrics.sent(message.getFramesCount(), message.getSerializedSize());
             }
         } catch (RuntimeException e) {
             onFailure.accept(e);

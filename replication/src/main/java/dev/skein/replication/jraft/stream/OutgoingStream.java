@@ -11,13 +11,17 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.LinkHello;
+import dev.skein.proto.replication.v1.NodeLatency;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
+import dev.skein.wire.ArrivingBytes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -68,6 +72,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private final LinkMetrics.Peer metrics;
     private final Owner owner;
     private final PendingCalls calls;
+    private final SendWindow window = new SendWindow();
     private final Beats beats = new Beats();
     private final BeatSender beatSender;
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -79,6 +84,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private volatile long reachedNanos;
     private volatile long pingedNanos;
     private volatile boolean reluctant;
+    private volatile @Nullable NodeLatency latency;
     private volatile @Nullable ClientCallStreamObserver<LinkFrames> requests;
     private volatile @Nullable LinkWriter writer;
     private volatile @Nullable Executor eventLoop;
@@ -113,6 +119,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             RaftLinkGrpc.newStub(channel)
                     .withMaxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
                     .withExecutor(Runnable::run)
+                    .withInterceptors(new ArrivingBytes(this::heard))
                     .link(this)
                     .onNext(LinkFrames.newBuilder().setHello(callersHello()).build());
         } catch (RuntimeException e) {
@@ -128,15 +135,18 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     }
 
     private LinkHello callersHello() {
-        LinkHello.Builder hello = hello(config).toBuilder();
+        LinkHello.Builder hello = hello(setup).toBuilder();
         setup.fence().get().describeCallee(peer, hello);
         return hello.build();
     }
 
-    static LinkHello hello(LinkConfig config) {
+    static LinkHello hello(LinkSetup setup) {
+        LinkConfig config = setup.config();
         return LinkHello.newBuilder()
                 .setVersion(VERSION)
                 .setSleeps(true)
+                .setJoinsFragments(true)
+                .setProcessId(setup.processId())
                 .setClusterId(config.clusterId())
                 .setNode(config.self().value())
                 .setStorageIncarnation(config.storageIncarnation())
@@ -231,8 +241,15 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         }
         reluctant = message.getReluctant();
         owner.said(heardNanos, message.getUnheardList());
+        if (message.hasLatency()) {
+            latency = message.getLatency();
+        }
         metrics.received(message.getFramesCount(), message.getSerializedSize());
         for (LinkFrame frame : message.getFramesList()) {
+            if (frame.getCallId() == LinkWriter.PROBE_CALL) {
+                window.acknowledge(heardNanos).ifPresent(calls::advanced);
+                ready();
+            }
             timely |= calls.answer(frame);
             beats.end(frame.getCallId());
         }
@@ -258,13 +275,15 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         }
         Executor loop = eventLoops.get();
         eventLoop = loop;
-        writer = new LinkWriter(
+        LinkWriter paced = new LinkWriter(
                 Objects.requireNonNull(requests),
                 loop,
                 setup,
                 config.heartbeatHold().toNanos(),
                 metrics,
                 this::end);
+        paced.pace(window, hello.getJoinsFragments());
+        writer = paced;
         peerSleeps = hello.getSleeps();
         open = true;
         owner.opened(this, hello);
@@ -340,6 +359,14 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     /** Whether the peer said last that it wants no leadership. */
     boolean isReluctant() {
         return reluctant;
+    }
+
+    Optional<NodeLatency> latency() {
+        return Optional.ofNullable(latency);
+    }
+
+    OptionalLong takeRoundTripNanos() {
+        return calls.takeRoundTripNanos();
     }
 
     /** The event loop that writes this stream; null until it is open. */

@@ -6,10 +6,12 @@ import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkHello;
+import dev.skein.proto.replication.v1.NodeLatency;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -48,6 +50,10 @@ public final class PeerLink implements OutgoingStream.Owner {
     private volatile @Nullable OutgoingStream up;
     private volatile long wantedNanos;
     private volatile long tickedNanos;
+    private volatile long processId;
+
+    /** Owned by the timer. */
+    private OptionalLong roundTripNanos = OptionalLong.empty();
 
     public PeerLink(NodeId peer, LinkSetup setup, BiConsumer<NodeId, Integer> onUp) {
         this.peer = peer;
@@ -73,6 +79,27 @@ public final class PeerLink implements OutgoingStream.Owner {
     public boolean isReluctant() {
         OutgoingStream stream = up;
         return stream != null && stream.isReluctant();
+    }
+
+    /** Changes when the peer restarts; 0 if its release does not tell. */
+    public long processId() {
+        return processId;
+    }
+
+    /** What the peer reported last on the stream that is up. */
+    public Optional<NodeLatency> latency() {
+        return stream().flatMap(OutgoingStream::latency);
+    }
+
+    /** The shortest round trip since the last call, or else the last result; empty for an unreachable peer. */
+    OptionalLong sampleRoundTripNanos(long nowNanos) {
+        OutgoingStream stream = up;
+        if (stream == null || hearing.isLost(nowNanos)) {
+            roundTripNanos = OptionalLong.empty();
+        } else {
+            stream.takeRoundTripNanos().ifPresent(nanos -> roundTripNanos = OptionalLong.of(nanos));
+        }
+        return roundTripNanos;
     }
 
     public Hearing hearing() {
@@ -220,6 +247,7 @@ public final class PeerLink implements OutgoingStream.Owner {
                 return;
             }
             connecting = null;
+            processId = hello.getProcessId();
             up = stream;
             reported = false;
             backoff.reset();

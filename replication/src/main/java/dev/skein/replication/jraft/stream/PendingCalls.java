@@ -9,6 +9,7 @@ import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,8 +48,11 @@ final class PendingCalls {
     /** When those were asked whom nobody waits for any more: their answers still tell how long answers take. */
     private final Map<Long, Long> givenUp = new ConcurrentHashMap<>();
 
-    /** The first append that got a response since the last {@link #expire}; 0 if none did. */
-    private final AtomicLong answeredAppend = new AtomicLong();
+    /** The first call that has moved up in the link's queue since the last {@link #expire}; 0 if none has. */
+    private final AtomicLong firstAdvanced = new AtomicLong();
+
+    /** Of the quick calls and pings since {@link #takeRoundTripNanos}. */
+    private final AtomicLong shortestNanos = new AtomicLong(Long.MAX_VALUE);
 
     private record Call(LinkFrame.Kind kind, InvokeCallback callback, long askedNanos, long deadlineNanos) {
 
@@ -115,12 +119,26 @@ final class PendingCalls {
             times.answered(asked);
         }
         if (call != null && call.kind == LinkFrame.Kind.APPEND_ENTRIES) {
-            answeredAppend.compareAndSet(0, response.getCallId());
+            advanced(response.getCallId() + 1);
+        }
+        if (call != null && (call.isQuick() || call.kind == LinkFrame.Kind.PING)) {
+            shortestNanos.accumulateAndGet(times.askedNanos() - call.askedNanos, Math::min);
         }
         if (call != null && !completeHere(call, response)) {
             run(call, () -> complete(call, response));
         }
         return call != null && isTimely(call, times.askedNanos() - call.askedNanos);
+    }
+
+    /** Bytes of this call, or of one ahead of it, have reached the peer. */
+    void advanced(long callId) {
+        firstAdvanced.compareAndSet(0, callId);
+    }
+
+    /** The shortest round trip since this was last called. */
+    OptionalLong takeRoundTripNanos() {
+        long shortest = shortestNanos.getAndSet(Long.MAX_VALUE);
+        return shortest == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(shortest);
     }
 
     /** A ping is compared with the previous one, so that a link that is always slow stays reachable. */
@@ -133,12 +151,12 @@ final class PendingCalls {
         return roundTripNanos <= limit;
     }
 
-    /** Appends do not expire while those ahead of them get responses: sending them again would only slow the link. */
+    /** Appends do not expire while the link's queue advances: sending them again would only slow the link. */
     void expire(long nowNanos) {
-        long answered = answeredAppend.getAndSet(0);
+        long advanced = firstAdvanced.getAndSet(0);
         givenUp.values().removeIf(asked -> nowNanos - asked > GIVEN_UP_NANOS);
         calls.forEach((id, call) -> {
-            if (call.kind == LinkFrame.Kind.APPEND_ENTRIES && answered > 0 && id > answered) {
+            if (call.kind == LinkFrame.Kind.APPEND_ENTRIES && advanced > 0 && id >= advanced) {
                 calls.replace(id, call.restartedAt(nowNanos));
             } else if (nowNanos - call.deadlineNanos >= 0 && calls.remove(id) != null) {
                 if (call.isQuick()) {

@@ -19,6 +19,7 @@ import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.SenderGate;
 import dev.skein.replication.jraft.stream.InboundLink;
 import dev.skein.replication.jraft.stream.InboundLinks;
+import dev.skein.replication.jraft.stream.LatencyWatch;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
 import dev.skein.replication.jraft.stream.LinkMetrics;
@@ -135,7 +136,9 @@ final class LinkFuzzTest {
                 new LinkMetrics(environment.metrics()),
                 new AnswerTimes(environment.time()::nanoTime, node -> OptionalLong.empty()),
                 List::of,
-                () -> (node, incarnation) -> false);
+                () -> (node, incarnation) -> false,
+                new LatencyWatch(DiskFitness.WELL, 0),
+                1);
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
         return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));
     }

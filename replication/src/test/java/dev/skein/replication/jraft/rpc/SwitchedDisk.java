@@ -7,6 +7,12 @@ final class SwitchedDisk implements DiskFitness {
 
     volatile boolean stalled;
     volatile boolean full;
+    volatile int syncMillis;
+
+    @Override
+    public int syncMillis() {
+        return syncMillis;
+    }
 
     @Override
     public boolean takesRequests() {

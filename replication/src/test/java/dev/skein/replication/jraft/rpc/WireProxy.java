@@ -26,7 +26,7 @@ public final class WireProxy implements Closeable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicInteger accepted = new AtomicInteger();
     private final AtomicLong carried = new AtomicLong();
-    private final long bytesPerSecond;
+    private volatile long bytesPerSecond;
     private boolean silent;
     private volatile int lateMillis;
 
@@ -64,6 +64,11 @@ public final class WireProxy implements Closeable {
         lateMillis = millis;
     }
 
+    /** Changes the rate of each direction of each connection. */
+    public void narrow(long newBytesPerSecond) {
+        bytesPerSecond = newBytesPerSecond;
+    }
+
     /** Bytes that came through, of both directions. */
     public long carried() {
         return carried.get();
@@ -95,14 +100,14 @@ public final class WireProxy implements Closeable {
             out.setTcpNoDelay(true);
             in.setTcpNoDelay(true);
             sockets.add(out);
-            thread(() -> pump(in, out, bytesPerSecond));
-            pump(out, in, bytesPerSecond);
+            thread(() -> pump(in, out));
+            pump(out, in);
         } catch (IOException | InterruptedException e) {
             closeQuietly(in);
         }
     }
 
-    private void pump(Socket from, Socket to, long bytesPerSecond) {
+    private void pump(Socket from, Socket to) {
         byte[] buffer = new byte[64 << 10];
         try (from;
                 to) {
