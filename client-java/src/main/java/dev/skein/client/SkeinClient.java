@@ -183,7 +183,10 @@ public interface SkeinClient extends AutoCloseable {
      */
     AutoCloseable onConnection(ConnectionListener listener);
 
-    /** Drops the present session and attaches again at once, to another node where there is one. Publishes and subscriptions go on. */
+    /**
+     * Replaces the present session, by one at another node where there is one. Publishes and subscriptions go on, and
+     * use the old session until the new one serves. Calls during that move, and for two seconds after it, do nothing.
+     */
     void reattach();
 
     /** Counters and the present state. */

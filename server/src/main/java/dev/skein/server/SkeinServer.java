@@ -20,6 +20,7 @@ import dev.skein.server.cluster.health.LeaderWait;
 import dev.skein.server.cluster.health.Load;
 import dev.skein.server.cluster.health.LoopLag;
 import dev.skein.server.cluster.health.NodeFacts;
+import dev.skein.server.cluster.health.NodeIsolationWatch;
 import dev.skein.server.cluster.health.Readiness;
 import dev.skein.server.cluster.health.RolloutChecks;
 import dev.skein.server.cluster.health.Shedder;
@@ -61,6 +62,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -260,6 +262,9 @@ public final class SkeinServer implements AutoCloseable {
                     .ifPresent(facts::edgeAt);
             router.start();
             house.every(ISOLATION_CHECK_MILLIS, isolationWatch(time));
+            if (!config.node().isGateway()) {
+                house.every(ISOLATION_CHECK_MILLIS, nodeIsolationWatch(time));
+            }
             house.every(ISOLATION_CHECK_MILLIS, () -> draining.cutOff(role.isCutOff()));
             draining.opened(replication.quarantined().isPresent());
             started = true;
@@ -343,6 +348,16 @@ public final class SkeinServer implements AutoCloseable {
         String control = replication.controlReport().shard().group();
         return new IsolationWatch(
                 self.region(), control, router, this::regions, replication::unheard, time, draining::isolated);
+    }
+
+    private NodeIsolationWatch nodeIsolationWatch(TimeSource time) {
+        Supplier<NodeIsolationWatch.View> view = () -> new NodeIsolationWatch.View(
+                replication.control().getNodesList().stream()
+                        .map(NodeRecord::getNode)
+                        .toList(),
+                router.members(),
+                replication.unheard());
+        return new NodeIsolationWatch(replication.controlReport().shard().group(), view, time, draining::nodeIsolated);
     }
 
     /** Those that have nodes, whether or not this one has heard of them since it started. */

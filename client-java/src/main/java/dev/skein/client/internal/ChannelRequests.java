@@ -48,7 +48,7 @@ final class ChannelRequests {
                 .setEpoch(query.epoch().orElse(0))
                 .setAllowStale(query.allowStale());
         query.fromSerial().ifPresent(request::setFromSerial);
-        return requests.<HistoryResponse>send(timeout, true, (via, millis, answer) -> MessagingGrpc.newStub(via)
+        return requests.<HistoryResponse>read(timeout, (via, millis, answer) -> MessagingGrpc.newStub(via)
                         .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                         .history(request.build(), answer))
                 .thenApply(response -> page(query, channel, response));

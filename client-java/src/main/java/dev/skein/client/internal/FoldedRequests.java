@@ -31,7 +31,7 @@ record FoldedRequests(Requests requests, Duration timeout) {
                 .setLocal(query.localFrom().isPresent())
                 .setIncludes(query.localFrom().orElse(0))
                 .build();
-        return requests.<FoldedHistoryResponse>send(timeout, true, (via, millis, answer) -> ChangesGrpc.newStub(via)
+        return requests.<FoldedHistoryResponse>read(timeout, (via, millis, answer) -> ChangesGrpc.newStub(via)
                         .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                         .foldedHistory(request, answer))
                 .thenApply(response -> toPage(query, new MessageReader(request.getChannel()), response));

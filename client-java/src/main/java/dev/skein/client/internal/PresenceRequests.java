@@ -37,7 +37,7 @@ final class PresenceRequests {
                 .setChannel(channel)
                 .setAfter(after)
                 .build();
-        return requests.<ListMembersResponse>send(timeout, true, (via, millis, answer) -> PresenceGrpc.newStub(via)
+        return requests.<ListMembersResponse>read(timeout, (via, millis, answer) -> PresenceGrpc.newStub(via)
                         .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                         .listMembers(request, answer))
                 .thenCompose(page -> {

@@ -638,6 +638,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 .setAgent(settings.agent())
                 .setClientId(clientId)
                 .setClusterId(attach.clusterId())
+                .setCountsBytes(true)
                 .setNameLeaders(settings.publishToLeaders())
                 .build();
     }

@@ -5,6 +5,7 @@ import dev.skein.core.ProtocolVersions;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.Hello;
+import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.Pong;
 import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.Refresh;
@@ -56,6 +57,7 @@ final class Session extends ClientStream {
     private final SessionSubscriptions subscriptions;
     private final Set<Long> requests = new HashSet<>();
     private final long heartbeatMillis;
+    private final ClientLiveness liveness;
 
     private @Nullable Hello hello;
 
@@ -63,7 +65,6 @@ final class Session extends ClientStream {
     private int answersAhead;
     private int framesHandled;
     private int framesHeld;
-    private long lastHeardNanos;
 
     Session(Sessions.Admission admission) {
         super(admission);
@@ -73,7 +74,7 @@ final class Session extends ClientStream {
                 : null;
         subscriptions =
                 new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
-        lastHeardNanos = openedNanos();
+        liveness = new ClientLiveness(transport::receivedBytes, openedNanos());
         heartbeatMillis = parts.heartbeats().opened();
     }
 
@@ -92,7 +93,7 @@ final class Session extends ClientStream {
         if (ended) {
             return;
         }
-        lastHeardNanos = parts.time().nanoTime();
+        liveness.heard(parts.time().nanoTime());
         if (inbound instanceof Inbound.Publishing publishing) {
             publish(publishing);
         } else if (inbound instanceof Inbound.Framed framed) {
@@ -119,7 +120,7 @@ final class Session extends ClientStream {
         int held = framesHeld;
         framesHeld = 0;
         if (held > 0) {
-            lastHeardNanos = lastReadyNanos;
+            liveness.heard(lastReadyNanos);
             transport.request(held);
         }
         subscriptions.go();
@@ -141,20 +142,50 @@ final class Session extends ClientStream {
             return;
         }
         subscriptions.tick();
-        if (late) {
-            lastHeardNanos = now;
-            lastReadyNanos = now;
+        if (late || framesHeld > 0 || finishing) {
+            liveness.heard(now);
         }
         boolean ready = transport.isReady();
-        if (ready || !wantsToSend()) {
+        if (late || ready || !wantsToSend()) {
             lastReadyNanos = now;
         }
-        if (framesHeld == 0 && !finishing && now - lastHeardNanos > silenceNanosMax()) {
-            fail(Errors.of(Reason.REASON_HEARTBEAT_TIMEOUT, silenceText(now)));
-        } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
+        checkLiveness(now, ready);
+        if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
             fail(parts.limits().slowConsumer(now - lastReadyNanos));
         } else if (hello != null && ready && now - lastSentNanos >= TimeUnit.MILLISECONDS.toNanos(heartbeatMillis)) {
             send(ServerFrame.newBuilder().setPong(Pong.getDefaultInstance()));
+        }
+    }
+
+    private void checkLiveness(long now, boolean ready) {
+        long suspectNanos = silenceNanosMax();
+        long deadNanos = hello == null
+                ? suspectNanos
+                : Math.max(suspectNanos, parts.limits().stallNanosMax());
+        switch (liveness.check(now, suspectNanos, deadNanos)) {
+            case RECEIVING -> {
+                if (hello != null && ready) {
+                    send(ServerFrame.newBuilder().setPong(Pong.newBuilder().setReceiving(true)));
+                }
+            }
+            case SUSPECT ->
+                send(ServerFrame.newBuilder()
+                        .setGoAway(GoAway.newBuilder()
+                                .setReason(silence(now))
+                                .setDeadlineMs(
+                                        (int) TimeUnit.NANOSECONDS.toMillis(deadNanos - liveness.silenceNanos(now))
+                                                + 1)));
+            case DEAD -> fail(silence(now));
+            case ALIVE -> {}
+        }
+    }
+
+    @Override
+    public void suggestMove(Redirect redirect) {
+        if (hello != null) {
+            send(ServerFrame.newBuilder()
+                    .setGoAway(
+                            GoAway.newBuilder().setReason(redirect.reason()).setSlotMs((int) redirect.slotMillis())));
         }
     }
 
@@ -198,6 +229,9 @@ final class Session extends ClientStream {
             fail(refusal);
         } else {
             hello = greeting;
+            if (!greeting.getCountsBytes()) {
+                subscriptions.useSmallFrames();
+            }
             send(ServerFrame.newBuilder().setWelcome(parts.welcome(caller, heartbeatMillis)));
         }
     }
@@ -230,13 +264,18 @@ final class Session extends ClientStream {
             case SUBSCRIBE -> subscriptions.subscribe(frame.getSubscribe());
             case DEMAND -> subscriptions.demand(frame.getDemand());
             case UNSUBSCRIBE -> subscriptions.unsubscribe(frame.getUnsubscribe().getSubscriptionId());
-            case PING ->
-                answer(ServerFrame.newBuilder()
-                        .setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
+            case PING -> ping(frame.getPing());
             case REFRESH -> refresh(frame.getRefresh());
             case HELLO -> violation("frame", "HELLO", "HELLO only once");
             case PUBLISH, FRAME_NOT_SET -> violation("frame", "none", "exactly one");
         }
+    }
+
+    private void ping(Ping ping) {
+        if (ping.getReceiving()) {
+            lastReadyNanos = parts.time().nanoTime();
+        }
+        answer(ServerFrame.newBuilder().setPong(Pong.newBuilder().setNonce(ping.getNonce())));
     }
 
     private void publish(Inbound.Publishing publishing) {
@@ -350,10 +389,12 @@ final class Session extends ClientStream {
         return TimeUnit.MILLISECONDS.toNanos(millis) * parts.limits().heartbeatsMissedMax();
     }
 
-    private String silenceText(long now) {
-        return Checks.text(
-                "ms since the client's last frame",
-                TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos),
-                "a frame every " + heartbeatMillis + " ms; send Ping, or use the Subscribe RPC");
+    private Error silence(long now) {
+        return Errors.of(
+                Reason.REASON_HEARTBEAT_TIMEOUT,
+                Checks.text(
+                        "ms since the client's last frame",
+                        TimeUnit.NANOSECONDS.toMillis(liveness.silenceNanos(now)),
+                        "a frame every " + heartbeatMillis + " ms; send Ping, or use the Subscribe RPC"));
     }
 }

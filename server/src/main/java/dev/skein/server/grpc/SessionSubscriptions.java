@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /** What a session's client follows. Owned by the session's loop. */
 final class SessionSubscriptions implements Outlet {
 
+    /** Crosses a link of 100 kbit/s within a heartbeat timeout. */
+    private static final int SMALL_FRAME_BYTES = 8 << 10;
+
     private final Sessions.Parts parts;
     private final ClientStream session;
 
@@ -42,6 +45,8 @@ final class SessionSubscriptions implements Outlet {
     private final Map<Integer, Subscription> open = new HashMap<>();
     /** Null unless the caller is a user. */
     private final @Nullable UserSubscriptions ofUser;
+
+    private boolean smallFrames;
 
     SessionSubscriptions(Sessions.Parts parts, ClientStream session, @Nullable Caller caller, Pump pump) {
         this.parts = parts;
@@ -63,6 +68,11 @@ final class SessionSubscriptions implements Outlet {
         if (ofUser != null) {
             ofUser.tick(parts.time().wallMillis());
         }
+    }
+
+    /** For a client that counts only complete frames as heartbeats. */
+    void useSmallFrames() {
+        smallFrames = true;
     }
 
     int count() {
@@ -215,7 +225,21 @@ final class SessionSubscriptions implements Outlet {
 
     @Override
     public void messages(Subscription subscription, long epoch, List<TailMessage> messages) {
-        session.send(FrameBytes.ofMessages(subscription.id(), epoch, messages));
+        for (int from = 0, to; from < messages.size(); from = to) {
+            to = smallFrames ? smallFrameEnd(messages, from) : messages.size();
+            session.send(FrameBytes.ofMessages(subscription.id(), epoch, messages.subList(from, to)));
+        }
+    }
+
+    private static int smallFrameEnd(List<TailMessage> messages, int from) {
+        int bytes = 0;
+        for (int to = from; to < messages.size(); to++) {
+            bytes += messages.get(to).encoded().size();
+            if (bytes > SMALL_FRAME_BYTES && to > from) {
+                return to;
+            }
+        }
+        return messages.size();
     }
 
     @Override

@@ -92,6 +92,7 @@ final class Sessions {
                     .setNode(self.node().value())
                     .setRegion(self.region())
                     .setZone(self.zone())
+                    .setIsolated(open.isNodeIsolated())
                     .setUser(caller != null && caller.rights().isUser() ? caller.user() : "")
                     .setCredentialExpiresInMs(caller == null ? 0 : caller.expiresInMillis())
                     .setHeartbeatMs((int) heartbeatMillis)

@@ -72,7 +72,8 @@ public final class GrpcPort implements AutoCloseable {
             EventLoops loops,
             Consumer<NettyServerBuilder> protection) {
         String option = node.peerListen().equals(node.self().peer()) ? "node.peer" : "node.listen.peer";
-        return open(option, node.peerListen(), services, loops, loops.peers(), protection);
+        Consumer<NettyServerBuilder> progress = builder -> builder.addStreamTracerFactory(RequestBytes.FACTORY);
+        return open(option, node.peerListen(), services, loops, loops.peers(), protection.andThen(progress));
     }
 
     /** Opens the port for clients. */
@@ -85,7 +86,13 @@ public final class GrpcPort implements AutoCloseable {
         String option = node.clientListen().equals(node.self().client()) ? "node.client" : "node.listen.client";
         Consumer<NettyServerBuilder> fairness =
                 builder -> builder.withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime));
-        return open(option, address, services, loops, loops.io(), protection.andThen(fairness));
+        return open(
+                option,
+                address,
+                services,
+                loops,
+                loops.io(),
+                protection.andThen(fairness).andThen(new ConnectionBytes()::install));
     }
 
     /**

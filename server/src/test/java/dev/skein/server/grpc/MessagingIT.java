@@ -714,7 +714,8 @@ class MessagingIT {
 
     @Test
     void endsASessionThatFallsSilent() {
-        try (var cluster = LoopbackCluster.start(1, 1)) {
+        SessionLimits impatient = new SessionLimits(10, 10, 500, 3, 2_000);
+        try (var cluster = LoopbackCluster.start(1, 1, impatient, FanoutLimits.DEFAULT)) {
             ScriptedClient client = cluster.connect(0);
             client.stopPinging();
             assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, client.endReason());

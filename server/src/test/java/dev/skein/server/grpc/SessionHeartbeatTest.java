@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Hello;
+import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -19,6 +20,7 @@ import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,10 +68,11 @@ final class SessionHeartbeatTest {
     void anEarlySessionMayBeSilentForAsLongAsALateOne() {
         List<Client> clients = connect(1_001);
         loop.advance(3_000);
-        clients.forEach(client -> assertNull(client.error));
+        clients.forEach(client -> assertNull(client.advice()));
 
         loop.advance(250);
-        clients.forEach(client -> assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, client.error.getReason()));
+        clients.forEach(client ->
+                assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, client.advice().getReason()));
     }
 
     @Test
@@ -81,11 +84,41 @@ final class SessionHeartbeatTest {
         assertEquals(500, next.heartbeatMillis());
 
         loop.advance(1_750);
-        assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, next.error.getReason());
+        assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, next.advice().getReason());
         loop.advance(1_250);
-        assertNull(late.error);
+        assertNull(late.advice());
         loop.advance(250);
-        assertTrue(late.error.getText().contains("a frame every 1000 ms"), late.error.getText());
+        assertTrue(late.advice().getText().contains("a frame every 1000 ms"), late.advice()::getText);
+    }
+
+    @Test
+    void aSilentSessionEndsOnlyAfterThirtySeconds() {
+        Client silent = new Client();
+        Client delayed = new Client();
+
+        loop.advance(30_000);
+        assertNull(silent.error);
+        assertEquals(1, silent.frames.stream().filter(ServerFrame::hasGoAway).count());
+        delayed.session.received(new Inbound.Framed(
+                ClientFrame.newBuilder().setPing(Ping.getDefaultInstance()).build()));
+        loop.advance(250);
+
+        assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, silent.error.getReason());
+        assertNull(delayed.error);
+    }
+
+    @Test
+    void anIsolatedNodeAdvisesSessionsToMoveAndStillAdmitsThem() {
+        Client before = new Client();
+
+        messaging.sessions().isolated(true);
+        messaging.sessions().suggestMove(Duration.ofMillis(300));
+        loop.advance(250);
+        assertEquals(Reason.REASON_NO_LEADER, before.advice().getReason());
+        loop.advance(20_000);
+
+        assertNull(before.error);
+        assertTrue(new Client().frames.get(0).getWelcome().getIsolated());
     }
 
     private List<Client> connect(int count) {
@@ -108,6 +141,15 @@ final class SessionHeartbeatTest {
 
         int heartbeatMillis() {
             return frames.get(0).getWelcome().getHeartbeatMs();
+        }
+
+        /** The reason of the first GoAway, if one has come. */
+        Error advice() {
+            return frames.stream()
+                    .filter(ServerFrame::hasGoAway)
+                    .map(frame -> frame.getGoAway().getReason())
+                    .findFirst()
+                    .orElse(null);
         }
 
         long pongs() {

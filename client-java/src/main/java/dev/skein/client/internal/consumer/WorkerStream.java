@@ -148,7 +148,8 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
 
     private Heartbeat heartbeat(GroupJoined frame) {
         return new Heartbeat(
-                timers, unused -> ping(), Heartbeat.interval(frame.getHeartbeatMs()), () -> {}, this::silent);
+                        timers, unused -> ping(), Heartbeat.interval(frame.getHeartbeatMs()), () -> {}, this::silent)
+                .counting(link::receivedBytes, () -> {});
     }
 
     /**

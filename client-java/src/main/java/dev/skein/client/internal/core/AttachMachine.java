@@ -1,5 +1,7 @@
 package dev.skein.client.internal.core;
 
+import static dev.skein.proto.error.v1.Reason.REASON_HEARTBEAT_TIMEOUT;
+
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.core.Backoff;
@@ -42,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When the attached node's heartbeat is overdue, a standby stream to another node is opened. It takes over if the
  * heartbeat times out, so that detection and connecting overlap, and is closed if the attached node responds after all.
- * While the standby is still connecting, the attached stream gets one more timeout. Other nodes are then slow too, and
- * leaving would gain nothing but make the client send its subscriptions and unanswered publishes again.
+ * Until a standby is welcomed, a silent stream is kept for up to 30 s. The client's own link is then probably at fault,
+ * and leaving would gain nothing but make the client send its subscriptions and unanswered publishes again.
  */
 public final class AttachMachine implements Dialer.Events {
 
@@ -53,6 +55,10 @@ public final class AttachMachine implements Dialer.Events {
     private static final Duration MOVE_AGAIN_AFTER = Duration.ofSeconds(10);
     private static final Duration SETTLE = Duration.ofSeconds(3);
     private static final Duration PROMPT_PONG = Duration.ofMillis(250);
+
+    /** A silent stream is closed after this even without a standby. The server waits as long. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
     private static final int ATTEMPTS_AT_ONCE = 3;
 
     /** When that many say nothing, others are tried at leisure: nodes that are only slow shouldn't get all of them at once. */
@@ -108,6 +114,16 @@ public final class AttachMachine implements Dialer.Events {
 
     /** The attached node's heartbeat has timed out, and its stream is kept only until a standby is welcomed. */
     private boolean awaitingStandby;
+
+    private long awaitingSinceNanos;
+
+    /** The attached node has reported that it receives nothing. Only a pong disproves that; its messages do not. */
+    private boolean unheard;
+
+    /** The application has asked for the present move. */
+    private boolean reattaching;
+
+    private @Nullable Attached reattached;
 
     private boolean refusedThisRound;
     private boolean closed;
@@ -207,13 +223,28 @@ public final class AttachMachine implements Dialer.Events {
                         .orElse(List.of());
     }
 
-    /** Drops the stream and attaches elsewhere if it can; at once, for nobody failed whom haste could hurt. */
+    /**
+     * Moves to another node if there is one, and otherwise to a new connection. Nobody has failed, so the stream serves
+     * until the new one does. Calls during or just after such a move are ignored, or a loop of them would stop traffic.
+     */
     public void reattach() {
-        if (attached != null) {
-            attached.link.close();
-            String text = "the application asked for another session";
-            lost(attached, new SkeinException(Reason.UNAVAILABLE, text, false), true);
+        Attached from = attached;
+        if (from == null
+                || moving
+                || session.isHandingOver()
+                || (from == reattached && timers.nanoTime() - from.sinceNanos < HELD_LONG_ENOUGH.toNanos())) {
+            return;
         }
+        moving = true;
+        moveOrder = List::of;
+        beginRound(othersThenSame(from));
+        reattaching = moving;
+    }
+
+    private List<String> othersThenSame(Attached from) {
+        List<String> order = new ArrayList<>(book.candidatesInsteadOf(from.link.endpoint(), from.region()));
+        order.add(from.link.endpoint());
+        return order;
     }
 
     /** Starts over after an unexpected error, which may have left the stream or the round in any state. */
@@ -243,7 +274,12 @@ public final class AttachMachine implements Dialer.Events {
     @Override
     public void frame(SessionLink link, ServerFrame frame) {
         if (attached != null && attached.link == link) {
-            if (!Heartbeat.isUnprompted(frame)) {
+            if (frame.getGoAway().getReason().getReason() == REASON_HEARTBEAT_TIMEOUT) {
+                replace(link);
+                unheard = awaitingStandby;
+                return;
+            }
+            if (!Heartbeat.isUnprompted(frame) && (!unheard || frame.hasPong())) {
                 cancelStandby();
             }
             if (frame.hasGoAway()) {
@@ -301,6 +337,8 @@ public final class AttachMachine implements Dialer.Events {
         candidates.clear();
         preparingStandby = false;
         awaitingStandby = false;
+        unheard = false;
+        reattaching = false;
         standby = null;
         pinged.clear();
         List<SessionLink> open = new ArrayList<>(attempts.keySet());
@@ -389,16 +427,23 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private void inVain() {
+        Attached suspect = attached;
+        if (awaitingStandby && suspect != null) {
+            later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), () -> {
+                book.forgetFailures();
+                refusedThisRound = false;
+                candidates.addAll(othersThenSame(suspect));
+                dialNext();
+            });
+            return;
+        }
         if (preparingStandby) {
-            boolean timedOut = awaitingStandby;
             cancelStandby();
-            if (timedOut && attached != null) {
-                silent(attached.link);
-            }
             return;
         }
         if (moving && attached != null) {
             moving = false;
+            reattaching = false;
             moveAgainLater(attached);
             return;
         }
@@ -431,14 +476,16 @@ public final class AttachMachine implements Dialer.Events {
             refuse(link, Reason.UNAUTHENTICATED, text);
             return;
         }
-        if (!preparingStandby && mayStay()) {
+        if (welcome.getIsolated() && attached != null && !awaitingStandby) {
+            refuse(link, Reason.NO_LEADER, link.endpoint() + ": the node reaches no leader");
+        } else if (!preparingStandby && !reattaching && mayStay()) {
             ping(link, welcome);
         } else if (!preparingStandby) {
             attach(link, welcome);
         } else if (standby == null) {
             standby = new Attached(link, welcome, timers.nanoTime());
             if (awaitingStandby && attached != null) {
-                silent(attached.link);
+                giveUp(attached.link);
             }
         } else {
             attempts.remove(link).cancel();
@@ -477,35 +524,55 @@ public final class AttachMachine implements Dialer.Events {
 
     private void attach(SessionLink link, Welcome welcome) {
         attempts.remove(link).cancel();
-        endRound();
         Attached before = attached;
-        boolean overlaps = mayStay() || (before != null && askedToLeave && stillServes);
+        boolean asked = reattaching && before != null;
+        endRound();
+        boolean overlaps = asked || mayStay() || (before != null && askedToLeave && stillServes);
         moving = false;
         askedToLeave = false;
         clusterId = welcome.getClusterId();
         user = welcome.getUser().isEmpty() ? user : welcome.getUser();
         book.worked(link.endpoint());
         attached = new Attached(link, welcome, timers.nanoTime());
+        var liveness = new SessionMachine.Liveness(this::prepareStandby, () -> silent(link), this::progressed);
         if (overlaps) {
-            session.handOver(link, welcome, this::prepareStandby, () -> silent(link));
+            session.handOver(link, welcome, liveness);
         } else {
-            session.attached(link, welcome, this::prepareStandby, () -> silent(link));
+            session.attached(link, welcome, liveness);
             if (before != null) {
                 before.link.close();
             }
         }
+        if (asked) {
+            reattached = attached;
+            String text = "the application asked for another session";
+            observer.detached(before.link, before.welcome, new SkeinException(Reason.UNAVAILABLE, text, false));
+        }
         observer.attached(link, welcome);
+        if (welcome.getIsolated()) {
+            goAway(GoAway.getDefaultInstance());
+        }
+    }
+
+    private void progressed() {
+        if (!unheard) {
+            cancelStandby();
+        }
     }
 
     private void prepareStandby() {
-        if (moving || attached == null) {
-            return;
+        if (!moving && attached != null) {
+            beginStandby();
+            dialNext();
         }
+    }
+
+    private void beginStandby() {
         endRound();
         moving = true;
         preparingStandby = true;
+        refusedThisRound = false;
         candidates.addAll(book.candidatesInsteadOf(attached.link.endpoint(), attached.region()));
-        dialNext();
     }
 
     private void cancelStandby() {
@@ -516,11 +583,34 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private void silent(SessionLink link) {
-        if (preparingStandby && standby == null && !awaitingStandby) {
+        // First, because a standby that takes over starts a heartbeat of its own.
+        session.restartHeartbeat();
+        replace(link);
+    }
+
+    /** Leaves the attached stream for a standby, as soon as there is one. */
+    private void replace(SessionLink link) {
+        boolean leavingAnyway = moving && !preparingStandby;
+        boolean waitedTooLong = awaitingStandby && timers.nanoTime() - awaitingSinceNanos >= SILENCE_MAX.toNanos();
+        if (standby != null || leavingAnyway || waitedTooLong) {
+            giveUp(link);
+        } else if (!awaitingStandby) {
+            if (!preparingStandby) {
+                beginStandby();
+            }
             awaitingStandby = true;
-            session.restartHeartbeat();
-            return;
+            awaitingSinceNanos = timers.nanoTime();
+            backoff.reset();
+            backoffRefused.reset();
+            // The node may be well, and only this connection dead.
+            candidates.add(link.endpoint());
+            if (attempts.isEmpty()) {
+                dialNext();
+            }
         }
+    }
+
+    private void giveUp(SessionLink link) {
         link.close();
         ended(
                 link,
@@ -537,6 +627,8 @@ public final class AttachMachine implements Dialer.Events {
         observer.detached(gone.link, gone.welcome, cause);
         preparingStandby = false;
         awaitingStandby = false;
+        unheard = false;
+        reattaching = false;
         if (standby != null) {
             attach(standby.link, standby.welcome);
             return;

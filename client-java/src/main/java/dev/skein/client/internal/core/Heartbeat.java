@@ -2,8 +2,10 @@ package dev.skein.client.internal.core;
 
 import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
+import dev.skein.wire.ByteProgress;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps a session's stream known to be alive: pings when nothing else was sent for an interval, and gives the stream up when nothing was
@@ -27,6 +29,9 @@ public final class Heartbeat {
 
     private static final int TURNS_PER_INTERVAL = 2;
 
+    /** Even a client that always has something to send pings this often, to report that it receives. */
+    private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final Timers timers;
     private final Consumer<Ping> ping;
     private final Runnable overdue;
@@ -45,6 +50,10 @@ public final class Heartbeat {
     private long nonce;
     private long intervalsMax;
     private boolean reportedOverdue;
+    private long pingedNanos;
+    private ByteProgress sinceFrame = new ByteProgress(() -> 0);
+    private ByteProgress sincePing = sinceFrame;
+    private Runnable progress = () -> {};
 
     public Heartbeat(Timers timers, Consumer<Ping> ping, Duration interval, Runnable overdue, Runnable silent) {
         this.timers = timers;
@@ -59,6 +68,7 @@ public final class Heartbeat {
         this.heardNanos = timers.nanoTime();
         this.respondedNanos = heardNanos;
         this.sentNanos = heardNanos;
+        this.pingedNanos = heardNanos;
         this.turn = timers.at(heardNanos + turnNanos, this::turn);
     }
 
@@ -67,7 +77,20 @@ public final class Heartbeat {
         return announcedMillis == 0 ? INTERVAL_DEFAULT : Duration.ofMillis(Math.max(MILLIS_MIN, announcedMillis));
     }
 
+    /**
+     * Counts the bytes of an incomplete frame as a heartbeat, because on a slow link a frame can outlast the timeout.
+     *
+     * @param onProgress called when such bytes have arrived
+     */
+    public Heartbeat counting(LongSupplier receivedBytes, Runnable onProgress) {
+        sinceFrame = new ByteProgress(receivedBytes);
+        sincePing = new ByteProgress(receivedBytes);
+        progress = onProgress;
+        return this;
+    }
+
     public void heard() {
+        sinceFrame.reset();
         intervalsMax = INTERVALS_MAX;
         reportedOverdue = false;
         heardNanos = timers.nanoTime();
@@ -76,11 +99,14 @@ public final class Heartbeat {
 
     /** Whether a frame is the server's own heartbeat, which it also sends when it receives nothing from this client. */
     static boolean isUnprompted(ServerFrame frame) {
-        return frame.hasPong() && frame.getPong().getNonce() == 0;
+        return frame.hasPong()
+                && frame.getPong().getNonce() == 0
+                && !frame.getPong().getReceiving();
     }
 
     /** Keeps the stream from timing out. It still becomes overdue unless the server answers the ping that this sends. */
     void heardUnprompted() {
+        sinceFrame.reset();
         heardNanos = timers.nanoTime();
         ping(heardNanos);
     }
@@ -101,7 +127,11 @@ public final class Heartbeat {
     }
 
     private void ping(long now) {
-        ping.accept(Ping.newBuilder().setNonce(++nonce).build());
+        ping.accept(Ping.newBuilder()
+                .setNonce(++nonce)
+                .setReceiving(sincePing.take())
+                .build());
+        pingedNanos = now;
         sentNanos = now;
     }
 
@@ -113,12 +143,16 @@ public final class Heartbeat {
             heardNanos += late;
             respondedNanos += late;
         }
+        if (sinceFrame.take()) {
+            heard();
+            progress.run();
+        }
         long leftNanos = heardNanos + intervalsMax * intervalNanos - now;
         if (leftNanos <= 0) {
             silent.run();
             return;
         }
-        if (now - sentNanos >= intervalNanos) {
+        if (now - sentNanos >= intervalNanos || now - pingedNanos >= REPORT_NANOS) {
             ping(now);
         }
         long untilOverdueNanos = respondedNanos + (intervalsMax - 1) * intervalNanos - now;

@@ -158,11 +158,13 @@ final class LeaderSessions {
             timeout = timers.in(IDLE_MAX, this::closeIfIdle);
             // Leaving is cheap, so a late heartbeat is enough: publishes are back before a new leader is elected.
             heartbeat = new Heartbeat(
-                    timers,
-                    ping -> link.send(ClientFrame.newBuilder().setPing(ping).build()),
-                    Heartbeat.interval(welcome.getHeartbeatMs()),
-                    this::fail,
-                    this::fail);
+                            timers,
+                            ping -> link.send(
+                                    ClientFrame.newBuilder().setPing(ping).build()),
+                            Heartbeat.interval(welcome.getHeartbeatMs()),
+                            this::fail,
+                            this::fail)
+                    .counting(link::receivedBytes, () -> {});
             heartbeat.heard();
         }
 

@@ -14,6 +14,11 @@ public interface SessionLink {
     /** The same, for a frame that is serialised already. */
     void send(SectionFrame frame);
 
+    /** The bytes that its connection has received, including those of an incomplete frame. */
+    default long receivedBytes() {
+        return 0;
+    }
+
     /** Ends it; no event comes from it after this. */
     void close();
 }

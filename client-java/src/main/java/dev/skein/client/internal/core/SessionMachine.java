@@ -27,6 +27,15 @@ public final class SessionMachine {
     private @Nullable Heartbeat heartbeat;
     private @Nullable Handover handover;
 
+    /**
+     * What the heartbeat of a stream reports.
+     *
+     * @param overdue called one heartbeat interval before {@code silent}, unless something has arrived
+     * @param silent called when nothing has arrived for too long
+     * @param progress called when bytes of an incomplete frame have arrived
+     */
+    public record Liveness(Runnable overdue, Runnable silent, Runnable progress) {}
+
     /** The stream that is being left, and the new stream's Welcome. */
     private record Handover(SessionLink old, Welcome welcome, Timers.Timer deadline) {}
 
@@ -53,17 +62,12 @@ public final class SessionMachine {
         publishes.useLeaderSessions(leaders::to);
     }
 
-    /**
-     * Goes on over this stream, which has been welcomed.
-     *
-     * @param overdue called one heartbeat interval before {@code silent}, unless a frame has arrived
-     * @param silent called when nothing was heard for too long
-     */
-    public void attached(SessionLink link, Welcome welcome, Runnable overdue, Runnable silent) {
+    /** Goes on over this stream, which has been welcomed. */
+    public void attached(SessionLink link, Welcome welcome, Liveness liveness) {
         if (this.link != null) {
             detached();
         }
-        watch(link, welcome, overdue, silent);
+        watch(link, welcome, liveness);
         subscriptions.attached(this::send);
         startPublishing(welcome);
     }
@@ -72,15 +76,19 @@ public final class SessionMachine {
      * Like {@link #attached}, but the present stream still serves. It carries the publishes and keeps delivering until the
      * subscriptions have caught up on the new one, which takes a node that has just started a while. Then it is closed.
      */
-    void handOver(SessionLink next, Welcome welcome, Runnable overdue, Runnable silent) {
+    void handOver(SessionLink next, Welcome welcome, Liveness liveness) {
         finishHandover();
         handover = new Handover(link, welcome, timers.in(HANDOVER_MAX, this::finishHandover));
         heartbeat.stop();
-        watch(next, welcome, overdue, silent);
+        watch(next, welcome, liveness);
         subscriptions.handOver(this::send);
         if (!subscriptions.needsOldStream()) {
             finishHandover();
         }
+    }
+
+    boolean isHandingOver() {
+        return handover != null;
     }
 
     boolean isLeaving(SessionLink stream) {
@@ -103,14 +111,16 @@ public final class SessionMachine {
         }
     }
 
-    private void watch(SessionLink stream, Welcome welcome, Runnable overdue, Runnable silent) {
+    private void watch(SessionLink stream, Welcome welcome, Liveness liveness) {
         link = stream;
         heartbeat = new Heartbeat(
-                timers,
-                ping -> stream.send(ClientFrame.newBuilder().setPing(ping).build()),
-                Heartbeat.interval(welcome.getHeartbeatMs()),
-                overdue,
-                silent);
+                        timers,
+                        ping -> stream.send(
+                                ClientFrame.newBuilder().setPing(ping).build()),
+                        Heartbeat.interval(welcome.getHeartbeatMs()),
+                        liveness.overdue,
+                        liveness.silent)
+                .counting(stream::receivedBytes, liveness.progress);
     }
 
     private void startPublishing(Welcome welcome) {

@@ -6,6 +6,11 @@ import dev.skein.client.SkeinException;
 public interface StreamLink<Q> {
     void send(Q frame);
 
+    /** The bytes that its connection has received, including those of an incomplete frame. */
+    default long receivedBytes() {
+        return 0;
+    }
+
     /** Half-closes. The server still responds, and then ends the stream. */
     void finish();
 

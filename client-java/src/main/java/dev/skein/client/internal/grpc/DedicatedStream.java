@@ -14,13 +14,15 @@ import java.util.concurrent.Executor;
 public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implements StreamLink<Q> {
     private final ManagedChannel channel;
     private final ClientCall<Q, R> call;
+    private final ReceivedBytes received = new ReceivedBytes();
     private final Executor loop;
     private final Events<R> events;
     private boolean finished;
     private boolean over;
 
-    private DedicatedStream(ManagedChannel channel, MethodDescriptor<Q, R> method, Executor loop, Events<R> events) {
-        this.channel = channel;
+    private DedicatedStream(
+            Transport transport, String endpoint, MethodDescriptor<Q, R> method, Executor loop, Events<R> events) {
+        this.channel = transport.open(endpoint, received);
         this.call = channel.newCall(method, CallOptions.DEFAULT);
         this.loop = loop;
         this.events = events;
@@ -30,7 +32,7 @@ public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implemen
     public static <Q> Opener<Q, byte[]> opener(Transport transport, MethodDescriptor<Q, ?> method, Executor loop) {
         MethodDescriptor<Q, byte[]> encoded = Responses.encoded(method);
         return (endpoint, events) -> {
-            DedicatedStream<Q, byte[]> stream = new DedicatedStream<>(transport.open(endpoint), encoded, loop, events);
+            DedicatedStream<Q, byte[]> stream = new DedicatedStream<>(transport, endpoint, encoded, loop, events);
             stream.call.start(stream, new Metadata());
             stream.call.request(1);
             return stream;
@@ -42,6 +44,11 @@ public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implemen
         if (!over && !finished) {
             call.sendMessage(frame);
         }
+    }
+
+    @Override
+    public long receivedBytes() {
+        return received.count();
     }
 
     @Override

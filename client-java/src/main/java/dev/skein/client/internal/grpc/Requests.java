@@ -91,6 +91,13 @@ public final class Requests {
         return new Request<>(call, timeout, harmlessToRepeat, Optional.empty(), callbacks).begin();
     }
 
+    /** The same for a read whose response may be large. An attempt lasts for as long as bytes of it arrive. */
+    public <T> CompletableFuture<T> read(Duration timeout, Call<T> call) {
+        Request<T> request = new Request<>(call, timeout, true, Optional.empty(), callbacks);
+        request.large = true;
+        return request.begin();
+    }
+
     /** A read for the client itself. The future completes on the loop, however busy the callback executor is. */
     public <T> CompletableFuture<T> sendInternal(Duration timeout, Call<T> call) {
         return new Request<>(call, timeout, true, Optional.empty(), Runnable::run).begin();
@@ -113,6 +120,7 @@ public final class Requests {
         private @Nullable SkeinException lastFailure;
         private long sinceNanos;
         private int attempts;
+        private boolean large;
 
         Request(
                 Call<T> call,
@@ -183,7 +191,16 @@ public final class Requests {
             attempts++;
             long left = timeout.minus(elapsed()).toMillis();
             long millis = Math.max(1, Math.min(left, attemptMax(keptAt).toMillis()));
-            call.start(channel, millis, new StreamObserver<>() {
+            if (large && millis < left) {
+                ResponseTimeout idle = new ResponseTimeout(timers, attemptMax(keptAt));
+                idle.start(channel, watched -> call.start(watched, left, observer(millis, keptAt, idle::close)));
+            } else {
+                call.start(channel, millis, observer(millis, keptAt, () -> {}));
+            }
+        }
+
+        private StreamObserver<T> observer(long millis, Optional<String> keptAt, Runnable ended) {
+            return new StreamObserver<>() {
                 @Override
                 public void onNext(T answer) {
                     loop.offer(() -> {
@@ -195,12 +212,17 @@ public final class Requests {
 
                 @Override
                 public void onError(Throwable failure) {
-                    loop.offer(() -> failed(explain(failure, millis), keptAt));
+                    loop.offer(() -> {
+                        ended.run();
+                        failed(explain(failure, millis), keptAt);
+                    });
                 }
 
                 @Override
-                public void onCompleted() {}
-            });
+                public void onCompleted() {
+                    loop.offer(ended);
+                }
+            };
         }
 
         private Duration attemptMax(Optional<String> keptAt) {

@@ -24,15 +24,16 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
 
     private final String endpoint;
     private final ManagedChannel channel;
+    private final ReceivedBytes received = new ReceivedBytes();
     private final Executor loop;
     private final Dialer.Events events;
 
     private @Nullable ClientCallStreamObserver<FrameCodec.Outgoing> out;
     private boolean over;
 
-    private SessionStream(String endpoint, ManagedChannel channel, Executor loop, Dialer.Events events) {
+    private SessionStream(String endpoint, Transport transport, Executor loop, Dialer.Events events) {
         this.endpoint = endpoint;
-        this.channel = channel;
+        this.channel = transport.open(endpoint, received);
         this.loop = loop;
         this.events = events;
     }
@@ -40,7 +41,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
     /** Opens session streams; the Hello is made anew for each. */
     public static Dialer dialer(Transport transport, Executor loop, Supplier<Hello> hello) {
         return (endpoint, events) -> {
-            SessionStream stream = new SessionStream(endpoint, transport.open(endpoint), loop, events);
+            SessionStream stream = new SessionStream(endpoint, transport, loop, events);
             try {
                 ClientCalls.asyncBidiStreamingCall(
                         stream.channel.newCall(FrameCodec.SESSION, CallOptions.DEFAULT), stream);
@@ -61,6 +62,11 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
     @Override
     public String endpoint() {
         return endpoint;
+    }
+
+    @Override
+    public long receivedBytes() {
+        return received.count();
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -68,9 +67,13 @@ public final class Transport implements AutoCloseable {
 
     /** A connection of its own, which the caller shuts down. It connects when it is first used. */
     ManagedChannel open(String endpoint) {
+        return open(endpoint, new ReceivedBytes());
+    }
+
+    ManagedChannel open(String endpoint, ReceivedBytes received) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(eventLoop)
-                .channelType(NioSocketChannel.class)
+                .channelFactory(received::newSocket)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .intercept(new ExplainedCalls(new ConnectionDiagnosis(endpoint, tlsSettings, proxy)))
                 .directExecutor()

@@ -1,8 +1,8 @@
 package dev.skein.client.internal.core;
 
+import static dev.skein.proto.error.v1.Reason.REASON_HEARTBEAT_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Message;
@@ -11,6 +11,7 @@ import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.proto.client.v1.GoAway;
+import dev.skein.proto.client.v1.Messages;
 import dev.skein.proto.client.v1.NodeRoute;
 import dev.skein.proto.client.v1.Pong;
 import dev.skein.proto.client.v1.RegionHealth;
@@ -18,6 +19,7 @@ import dev.skein.proto.client.v1.RegionRoute;
 import dev.skein.proto.client.v1.RouteTable;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Welcome;
+import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,27 +159,122 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
-    void attachesElsewhereAtOnceHoweverOftenTheApplicationAsks() {
+    void reattachingKeepsTheOldSessionUntilTheNewOneIsWelcomed() {
         routes("us", "eu");
         attachTo("us");
-        for (int time = 1; time <= 20; time++) {
-            machine.reattach();
-            assertEquals(time + 1, dialled.size());
-            assertNotEquals(dialled.get(time - 1).endpoint(), last().endpoint());
-            welcome(last(), "us");
-            clock.advance(Duration.ofMillis(1));
-        }
+
+        machine.reattach();
+        assertEquals(List.of("us:1", "us:2"), endpoints());
+        assertFalse(dialled.get(0).closed);
+        welcome(last(), "us");
+
+        assertTrue(dialled.get(0).closed);
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
+        assertFalse(book.isAvoided("us:1"));
     }
 
     @Test
-    void givesUpASilentStreamAfterThreeIntervalsIfThereIsNoOtherNode() {
+    void aLoopOfReattachingLeavesEachSessionTimeToServe() {
+        attachTo("us");
+        machine.reattach();
+        machine.reattach();
+        welcome(last(), "us");
+        hold(Duration.ofMillis(1_800));
+        machine.reattach();
+        assertEquals(List.of("seed:1", "seed:1"), endpoints());
+
+        hold(Duration.ofMillis(200));
+        machine.reattach();
+        assertEquals(3, dialled.size());
+    }
+
+    @Test
+    void replacesASilentConnectionToTheOnlyNodeOnceANewOneIsWelcomed() {
         attachTo("us");
         hold(Duration.ofMillis(200));
         clock.advance(Duration.ofMillis(1_499));
-        assertEquals(1, seen.size());
+        assertEquals(1, dialled.size());
         clock.advance(Duration.ofMillis(1));
-        assertEquals("detached seed:1", seen.get(1));
+        assertEquals(List.of("attached seed:1"), seen);
+
+        welcome(dialled.get(1), "us");
+
+        assertEquals(List.of("attached seed:1", "detached seed:1", "attached seed:1"), seen);
+        assertTrue(dialled.get(0).closed);
         assertTrue(dialled.get(0).pings() >= 2);
+    }
+
+    @Test
+    void delaySpikesCauseNoDisconnect() {
+        attachTo("us");
+        ScriptedLink link = last();
+        for (int spike = 0; spike < 10; spike++) {
+            hold(Duration.ofSeconds(1));
+            clock.advance(Duration.ofSeconds(2));
+            machine.frame(link, receivesNothing());
+            machine.frame(link, pong());
+        }
+
+        assertEquals(List.of("attached seed:1"), seen);
+        assertEquals(
+                List.of(link), dialled.stream().filter(each -> !each.closed).toList());
+    }
+
+    @Test
+    void bytesOfAnIncompleteFrameCountAsHeartbeatsButAProxysPingsDoNot() {
+        routes("us", "eu");
+        attachTo("us");
+        hold(Duration.ofMillis(200));
+        ScriptedLink link = last();
+        for (int i = 0; i < 600; i++) {
+            link.receivedBytes += 1_250;
+            clock.advance(Duration.ofMillis(100));
+        }
+        assertEquals(List.of("us:1"), endpoints());
+
+        for (int i = 0; i < 13; i++) {
+            link.receivedBytes += 17;
+            clock.advance(Duration.ofMillis(100));
+        }
+        assertEquals(List.of("us:1", "us:2"), endpoints());
+    }
+
+    @Test
+    void leavesANodeThatSendsMessagesButReceivesNothing() {
+        routes("us");
+        attachTo("us");
+        ScriptedLink deaf = last();
+
+        machine.frame(deaf, receivesNothing());
+        machine.frame(
+                deaf,
+                ServerFrame.newBuilder()
+                        .setMessages(Messages.getDefaultInstance())
+                        .build());
+        welcome(last(), "us");
+
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
+    }
+
+    @Test
+    void leavesAnIsolatedNodeOnlyForOneThatIsNot() {
+        routes("us", "eu");
+        ServerFrame.Builder isolated = welcomeFrame("us", "cluster").toBuilder();
+        isolated.getWelcomeBuilder().setIsolated(true);
+        machine.start();
+        machine.frame(last(), isolated.build());
+        clock.advance(Duration.ofMillis(1));
+
+        machine.frame(last(), isolated.build());
+        welcome(last(), "eu");
+
+        assertEquals(List.of("attached us:1", "failed us:2 NO_LEADER", "attached eu:1"), seen);
+    }
+
+    private static ServerFrame receivesNothing() {
+        return ServerFrame.newBuilder()
+                .setGoAway(GoAway.newBuilder().setReason(Errors.of(REASON_HEARTBEAT_TIMEOUT, "silent")))
+                .build();
     }
 
     @Test
@@ -235,22 +332,28 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
-    void waitsForAStandbyOnlyOnce() {
+    void waitsForAStandbyForAboutThirtySeconds() {
         dialledStandby();
-        clock.advance(Duration.ofMillis(5_499));
+        clock.advance(Duration.ofMillis(30_499));
         assertFalse(seen.contains("detached us:1"), seen::toString);
         clock.advance(Duration.ofMillis(1));
         assertTrue(seen.contains("detached us:1"), seen::toString);
     }
 
     @Test
-    void givesUpASilentStreamOnceEveryStandbyHasFailed() {
+    void keepsASilentStreamAndTriesAgainWhenEveryStandbyHasFailed() {
         dialledStandby();
         clock.advance(Duration.ofMillis(600));
-        for (int i = 1; !seen.contains("detached us:1"); i++) {
+        for (int i = 1; i < dialled.size(); i++) {
             end(dialled.get(i), "refused");
         }
+        assertFalse(dialled.get(0).closed);
+
+        clock.advance(Duration.ofMillis(100));
+        welcome(last(), "us");
+
         assertTrue(dialled.get(0).closed);
+        assertEquals("attached us:2", seen.get(seen.size() - 1));
     }
 
     @Test

@@ -18,10 +18,16 @@ final class ScriptedLink implements SessionLink {
     final Dialer.Events events;
     private final String endpoint;
     boolean closed;
+    long receivedBytes;
 
     ScriptedLink(String endpoint, Dialer.Events events) {
         this.endpoint = endpoint;
         this.events = events;
+    }
+
+    @Override
+    public long receivedBytes() {
+        return receivedBytes;
     }
 
     @Override

@@ -37,7 +37,10 @@ final class ServerFrameFuzzTest {
         SubscriptionState state = new SubscriptionState(
                 Channel.parse("room"), SubscribeOptions.fromSerial(1), counters, this::started, this::events);
         session.namespaceDescribed("default", 1);
-        session.attached(new ScriptedLink("a:1", null), Welcome.getDefaultInstance(), () -> {}, session::detached);
+        session.attached(
+                new ScriptedLink("a:1", null),
+                Welcome.getDefaultInstance(),
+                new SessionMachine.Liveness(() -> {}, session::detached, () -> {}));
         session.subscribe(state);
         publish();
         clock.advance(Duration.ofMillis(10));

@@ -27,6 +27,9 @@ public final class Draining implements Consumer<Boolean> {
     /** Clients of a cut-off region, or of a disk that stands still, hear nothing, so they move fast; that they come all at once is the lesser evil. */
     private static final Duration QUICK_SPREAD = Duration.ofMillis(300);
 
+    /** For clients that found no better node before. Probably the whole cluster has no quorum, so there is no hurry. */
+    private static final Duration REPEAT_SPREAD = Duration.ofSeconds(5);
+
     /** A client tries them one after another and knows more addresses itself. */
     private static final int ENDPOINTS_MAX = 16;
 
@@ -41,6 +44,7 @@ public final class Draining implements Consumer<Boolean> {
     private boolean stopping;
     private boolean draining;
     private boolean isolated;
+    private boolean nodeIsolated;
     private boolean stalled;
     private boolean cutOff;
     private boolean unfit = true;
@@ -86,6 +90,23 @@ public final class Draining implements Consumer<Boolean> {
                             ? "this region cannot reach a majority of regions: redirecting sessions; check the network"
                             : "most regions are reachable again");
             applyToSessions();
+        }
+    }
+
+    /** Whether this node reaches no leader. Each call with true advises the sessions to move, but admits new ones. */
+    public synchronized void nodeIsolated(boolean now) {
+        boolean changed = now != nodeIsolated;
+        nodeIsolated = now;
+        sessions.isolated(now);
+        if (now && !sentAway) {
+            sessions.suggestMove(changed ? QUICK_SPREAD : REPEAT_SPREAD);
+        }
+        if (changed) {
+            log.warn(
+                    now
+                            ? "this node reaches no majority and no leader: advising sessions to move; check the network"
+                            : "this node reaches a majority or a leader again");
+            readiness.set(whyNotReady());
         }
     }
 
@@ -192,6 +213,8 @@ public final class Draining implements Consumer<Boolean> {
             return "isolated: this gateway cannot reach any storage node";
         } else if (isolated) {
             return "isolated: this region cannot reach a majority of regions";
+        } else if (nodeIsolated) {
+            return "isolated: this node cannot reach a majority of nodes or any leader";
         }
         return open && joined ? "" : Readiness.STARTING;
     }

@@ -56,11 +56,7 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         this(node, events -> open(channel, events), loop, time);
     }
 
-    LeaderLink(
-            NodeId node,
-            Function<StreamObserver<WorkerEvents>, StreamObserver<WorkerCommands>> call,
-            Loop loop,
-            TimeSource time) {
+    LeaderLink(NodeId node, Function<LeaderLink, StreamObserver<WorkerCommands>> call, Loop loop, TimeSource time) {
         super(loop, time);
         this.node = node;
         this.loop = loop;
@@ -69,14 +65,16 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         this.commands = new FrameBuffer<>(loop, this::write);
         loop.execute(() -> {
             resetSilence();
-            start(call);
+            start(events -> call.apply(this));
             watch();
         });
     }
 
-    private static StreamObserver<WorkerCommands> open(ManagedChannel channel, StreamObserver<WorkerEvents> events) {
+    private static StreamObserver<WorkerCommands> open(ManagedChannel channel, LeaderLink link) {
         channel.resetConnectBackoff();
-        return LeasesGrpc.newStub(channel).attach(events);
+        return LeasesGrpc.newStub(channel)
+                .withInterceptors(link.arrivingBytes())
+                .attach(link);
     }
 
     /** Empty if the link has ended. */

@@ -14,12 +14,14 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.server.runtime.RequestBytes;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Wire in: one other node's publishes for shards led here. Frames are proposed in the order they arrive; results go back as they
@@ -37,6 +39,11 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
     /** Longer than any valid name. Such a caller's publishes are not counted. */
     private static final int REGION_CHARS_MAX = 128;
 
+    /** Half of an HTTP/2 frame. After so many bytes of an incomplete frame, the caller is told that they arrive. */
+    private static final int PROGRESS_BYTES = 8 << 10;
+
+    private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final Replication replication;
     private final ShardMap shards;
     private final PublisherCounts counts;
@@ -44,6 +51,10 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
 
     /** The caller's, from its echoes; frames arrive one at a time. */
     private String region = "";
+
+    // Owned by the event loop.
+    private long incompleteBytes;
+    private long progressNanos = System.nanoTime();
 
     // Guards `out` and what follows.
     private final Object lock = new Object();
@@ -61,10 +72,25 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
         out.disableAutoRequest();
         out.setOnCancelHandler(() -> {});
         out.request(FRAMES_MAX);
+        RequestBytes.listen(this::arrived);
+    }
+
+    /** On a slow link, the caller's echoes wait behind its large frame, so it gets one without asking. */
+    private void arrived(long bytes) {
+        incompleteBytes += bytes;
+        if (incompleteBytes >= PROGRESS_BYTES && System.nanoTime() - progressNanos >= PROGRESS_NANOS) {
+            progressNanos = System.nanoTime();
+            synchronized (lock) {
+                if (!out.isCancelled() && out.isReady()) {
+                    out.onNext(ForwardResult.getDefaultInstance());
+                }
+            }
+        }
     }
 
     @Override
     public void onNext(ForwardFrame frame) {
+        incompleteBytes = 0;
         long call = frame.getCallId();
         if (frame.getGroup().isEmpty()) {
             region = frame.getRegion().length() <= REGION_CHARS_MAX ? frame.getRegion() : "";

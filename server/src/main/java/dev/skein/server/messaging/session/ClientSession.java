@@ -27,6 +27,11 @@ public interface ClientSession {
     /** Makes the client move to another node. */
     void goAway(Redirect redirect);
 
+    /** The same, but the client may return or stay if it finds no better node. */
+    default void suggestMove(Redirect redirect) {
+        goAway(redirect);
+    }
+
     /** Ends the session now, because the node stops. */
     void shutDown(Error reason);
 

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * @param sessionsMax sessions of the node; reached: OVERLOADED
  * @param subscriptionsMax subscriptions of a session; reached: TOO_MANY_SUBSCRIPTIONS
  * @param heartbeatMillis each side sends something at least this often; lower finds dead clients sooner and costs more frames
- * @param heartbeatsMissedMax a client silent for so many heartbeats is ended
- * @param stallMillisMax a client that has demand and takes nothing for so long is ended as a slow consumer
+ * @param heartbeatsMissedMax a client silent for so many heartbeats is advised to move
+ * @param stallMillisMax a client that is silent for so long is ended, and so is one that has demand and takes nothing
  */
 public record SessionLimits(
         int sessionsMax, int subscriptionsMax, long heartbeatMillis, int heartbeatsMissedMax, long stallMillisMax) {

@@ -34,9 +34,11 @@ public final class SessionRegistry {
     private final TimeSource time;
     private final RandomGenerator random;
     private final Error drainingError;
+    private final Error isolatedError;
     private final List<Group> groups = new CopyOnWriteArrayList<>();
     private volatile List<String> elsewhere = List.of();
     private volatile boolean refusing;
+    private volatile boolean isolated;
     private volatile boolean closed;
 
     public SessionRegistry(NodeId node, int sessionsMax, Loops loops, TimeSource time, RandomGenerator random) {
@@ -45,6 +47,8 @@ public final class SessionRegistry {
         this.time = time;
         this.random = random;
         drainingError = Errors.of(Reason.REASON_DRAINING, "node " + node + " is draining; connect to another node");
+        isolatedError =
+                Errors.of(Reason.REASON_NO_LEADER, "node " + node + " reaches no leader; connect to another node");
     }
 
     /** Adds a front end, whose sessions are ticked at this interval. */
@@ -94,6 +98,21 @@ public final class SessionRegistry {
     /** Stops or resumes admitting sessions. Open sessions stay. */
     public void refuse(boolean on) {
         refusing = on;
+    }
+
+    /** Sets whether new sessions are told that this node reaches no leader. They are admitted all the same. */
+    public void isolated(boolean on) {
+        isolated = on;
+    }
+
+    /** Advises all sessions to leave this isolated node, each at a random time within the spread. */
+    public void suggestMove(Duration spread) {
+        for (Group group : groups) {
+            for (ClientSession session : group.open) {
+                Redirect redirect = new Redirect(isolatedError, random.nextLong(spread.toMillis()), List.of(), true);
+                session.loop().execute(() -> session.suggestMove(redirect));
+            }
+        }
     }
 
     /** Sets the client addresses that refused clients are told to try, best first. */
@@ -160,6 +179,10 @@ public final class SessionRegistry {
 
         public int count() {
             return open.size();
+        }
+
+        public boolean isNodeIsolated() {
+            return isolated;
         }
 
         /** Approximate. */

@@ -88,7 +88,9 @@ final class FollowLink {
 
         channel.resetConnectBackoff();
         // gRPC requests one event at a time, so on a pool each would wait for two context switches.
-        fresh.start(NodeServiceGrpc.newStub(channel).withExecutor(MoreExecutors.directExecutor())::follow);
+        fresh.start(NodeServiceGrpc.newStub(channel)
+                .withInterceptors(fresh.arrivingBytes())
+                .withExecutor(MoreExecutors.directExecutor())::follow);
         return fresh;
     }
 

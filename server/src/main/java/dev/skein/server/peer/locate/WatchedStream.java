@@ -2,6 +2,8 @@ package dev.skein.server.peer.locate;
 
 import dev.skein.core.TimeSource;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.ArrivingBytes;
+import io.grpc.ClientInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Objects;
@@ -44,6 +46,11 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
     /** Starts the call, which may end at once, on this thread. */
     public final void start(Function<StreamObserver<R>, StreamObserver<Q>> call) {
         out = call.apply(this);
+    }
+
+    /** Install it on the call, so that the bytes of a large response count as a heartbeat. */
+    public final ClientInterceptor arrivingBytes() {
+        return new ArrivingBytes(this::resetSilence);
     }
 
     public final void send(Q request) {
