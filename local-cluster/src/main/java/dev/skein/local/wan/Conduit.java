@@ -45,6 +45,13 @@ final class Conduit {
 
     /** Sends bytes on their way; takes over the buffer. Call {@link #drain} after the last of a read. */
     void send(ByteBuf bytes) {
+        while (bytes.readableBytes() > path.chunkBytesMax()) {
+            sendChunk(bytes.readRetainedSlice(path.chunkBytesMax()));
+        }
+        sendChunk(bytes);
+    }
+
+    private void sendChunk(ByteBuf bytes) {
         long now = clock.getAsLong();
         long due = path.arrivalNanos(now, bytes.readableBytes());
         boolean waits = due > now || path.isCut();

@@ -46,6 +46,14 @@ final class Path {
         return departure(nowNanos, chunkBytes) + settings.delayNanos() + jitter() + stall;
     }
 
+    /** A narrow path delivers a large read bit by bit, as a real one does: 10 ms of it, or one packet. */
+    int chunkBytesMax() {
+        long rate = settings.bytesPerSecond();
+        return rate == 0
+                ? Integer.MAX_VALUE
+                : (int) Math.min(Integer.MAX_VALUE, Math.max(LossModel.PACKET_BYTES, rate / 100));
+    }
+
     private long departure(long nowNanos, int chunkBytes) {
         if (settings.bytesPerSecond() == 0) {
             return nowNanos;

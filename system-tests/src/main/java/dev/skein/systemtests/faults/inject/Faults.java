@@ -63,6 +63,10 @@ public final class Faults {
         return switch (kind) {
             case LONG_KILL -> new ProcessFault(FaultKind.KILL_REGION, ground, random);
             case LONG_CUT -> new NetworkFault(FaultKind.CUT_REGION, ground, random);
+            case LONG_SLOW_LINK -> new BulkTraffic(FaultKind.SLOW_LINK, ground, random);
+            case LONG_LOSSY_LINK -> new BulkTraffic(FaultKind.LOSSY_LINK, ground, random);
+            case LONG_NARROW_LINK -> new BulkTraffic(FaultKind.NARROW_LINK, ground, random);
+            case LONG_FLAPPING_LINK -> new BulkTraffic(FaultKind.FLAPPING_LINK, ground, random);
             default -> new QuietSpell(ground, random);
         };
     }

@@ -209,6 +209,17 @@ public record Scenario(
                     "a region is down or cut off for two to three minutes",
                     FaultKind.LONG_KILL,
                     FaultKind.LONG_CUT),
+            new Scenario(
+                    "long-bad-links",
+                    "a minute of narrow, slow, lossy or flapping links, with incompressible bulk traffic",
+                    List.of(
+                            FaultKind.LONG_NARROW_LINK,
+                            FaultKind.LONG_SLOW_LINK,
+                            FaultKind.LONG_LOSSY_LINK,
+                            FaultKind.LONG_FLAPPING_LINK),
+                    List.of(),
+                    false,
+                    Set.of()),
             DELETION,
             CONSUME,
             random());

@@ -22,6 +22,7 @@ public final class Schedule {
 
     private static final int QUIET_MILLIS_MIN = 75_000;
     private static final int QUIET_MILLIS_SPREAD = 35_000;
+    private static final int BAD_LINK_MILLIS = 60_000;
     private static final int OUTAGE_MILLIS_MIN = 120_000;
     private static final int OUTAGE_MILLIS_SPREAD = 60_000;
 
@@ -53,7 +54,7 @@ public final class Schedule {
         int first = Math.floorMod(new Random(seed).nextInt() + turn, kinds.size());
         faults.add(fault(kinds.get(first), 0, random));
         // A second fault would end the quiet.
-        if (isOverlapping(number, turn) && kinds.get(first) != FaultKind.QUIET_SPELL) {
+        if (isOverlapping(number, turn) && !scenario.company().isEmpty() && kinds.get(first) != FaultKind.QUIET_SPELL) {
             int more = 1 + random.nextInt(FAULTS_MAX - 1);
             for (int i = 0; i < more; i++) {
                 FaultKind kind =
@@ -105,6 +106,7 @@ public final class Schedule {
                 switch (kind) {
                     case QUIET_SPELL -> QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_SPREAD);
                     case LONG_KILL, LONG_CUT -> OUTAGE_MILLIS_MIN + random.nextInt(OUTAGE_MILLIS_SPREAD);
+                    case LONG_SLOW_LINK, LONG_LOSSY_LINK, LONG_NARROW_LINK, LONG_FLAPPING_LINK -> BAD_LINK_MILLIS;
                     default -> LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
                 };
         return new PlannedFault(kind, begin, length, random.nextLong());

@@ -1,0 +1,166 @@
+package dev.skein.systemtests.cluster;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Receipt;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinClientBuilder;
+import dev.skein.client.SubscribeOptions;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.LocalCluster;
+import dev.skein.local.launch.NodeLaunch;
+import dev.skein.local.process.Progress;
+import dev.skein.local.wan.Cut;
+import dev.skein.local.wan.LinkChange;
+import dev.skein.local.wan.WanRemote;
+import dev.skein.wire.ChannelHash;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Java client and one region of three nodes, on slow links and with a node that has lost its peers. */
+@Timeout(240)
+@Tag("slow")
+class BadNetworkSystemTest {
+
+    private static final Cut CLIENTS = Cut.off("clients/us");
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir
+    private static Path directory;
+
+    private static LocalCluster cluster;
+
+    private final Random random = new Random(1);
+    private final List<Long> serials = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        ClusterPlan plan = ClusterPlan.of(List.of("us"), 3, "none", 3).withLaunch(NodeLaunch.small());
+        cluster = LocalCluster.start(plan, directory.resolve("cluster"), Progress.silent());
+    }
+
+    @AfterEach
+    void heal() throws IOException {
+        try (WanRemote wan = cluster.wan()) {
+            wan.healAll();
+            wan.reset(Cut.off("*"));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aBacklogAPageAndALargePublishCompleteAt100KilobitsOnOneSession() throws IOException {
+        try (SkeinClient writer = builder().build();
+                SkeinClient phone =
+                        builder().httpConnectProxy(cluster.clientProxy("us")).build()) {
+            for (int i = 0; i < 3; i++) {
+                writer.publish("backlog", noise(25_000)).join();
+            }
+            phone.publish("warm", noise(1)).join();
+            try (WanRemote wan = cluster.wan()) {
+                wan.change(CLIENTS, new LinkChange(100, 0, 0, 12_500));
+            }
+            long sessions = phone.stats().sessions();
+
+            CompletableFuture<Receipt> upload = phone.publish("upload", noise(75_000));
+            subscribe(phone, "backlog");
+            eventually(PATIENCE, () -> assertEquals(List.of(1L, 2L, 3L), serials));
+            assertEquals(1, upload.join().serial());
+            assertEquals(
+                    3,
+                    phone.history(HistoryQuery.newestFirst("backlog"))
+                            .join()
+                            .messages()
+                            .size());
+
+            assertEquals(sessions, phone.stats().sessions());
+        }
+    }
+
+    @Test
+    void aLargePublishIsForwardedAndReplicatedOverASlowLink() throws IOException {
+        try (SkeinClient client = builder().build()) {
+            client.publish("warm", noise(1)).join();
+            try (WanRemote wan = cluster.wan()) {
+                wan.change(Cut.off(client.stats().node().orElseThrow()), LinkChange.narrow(80_000));
+            }
+
+            // Between them, these channels have leaders on the other nodes too.
+            for (String channel : channelPerShard()) {
+                assertEquals(1, client.publish(channel, noise(250_000)).join().serial());
+            }
+
+            assertEquals(0, client.stats().publishesResent());
+        }
+    }
+
+    @Test
+    void clientsLeaveANodeThatHasLostItsPeers() throws IOException {
+        try (SkeinClient client = builder().build()) {
+            subscribe(client, "room");
+            client.publish("room", noise(1)).join();
+            String lost = client.stats().node().orElseThrow();
+
+            try (WanRemote wan = cluster.wan()) {
+                wan.cut(Cut.off(lost));
+            }
+
+            assertEquals(2, client.publish("room", noise(1)).join().serial());
+            eventually(() -> assertEquals(List.of(1L, 2L), serials));
+            assertNotEquals(lost, client.stats().node().orElseThrow());
+        }
+    }
+
+    private static List<String> channelPerShard() {
+        Map<Integer, String> channels = new HashMap<>();
+        for (int i = 0; channels.size() < 3; i++) {
+            channels.putIfAbsent(ChannelHash.shardOf("default:large" + i, 3), "large" + i);
+        }
+        return List.copyOf(channels.values());
+    }
+
+    private void subscribe(SkeinClient client, String channel) {
+        client.subscribe(channel, SubscribeOptions.fromEarliest(), event -> {
+            if (event instanceof Message message) {
+                serials.add(message.serial());
+            }
+        });
+    }
+
+    /** Without a proxy, a client is not subject to the emulator. */
+    private static SkeinClientBuilder builder() throws IOException {
+        return SkeinClient.builder()
+                .endpoints(cluster.endpoints())
+                .publishTimeout(PATIENCE)
+                .requestTimeout(PATIENCE);
+    }
+
+    private OutgoingMessage noise(int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return OutgoingMessage.of(bytes);
+    }
+}
