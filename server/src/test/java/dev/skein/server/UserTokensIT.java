@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.server.AccessCluster.ROOT;
 import static dev.skein.server.AccessCluster.publishing;
 import static dev.skein.server.AccessCluster.token;
@@ -52,7 +53,11 @@ class UserTokensIT {
         if (asked.text("/channel").equals("hooked:staff")) {
             return "{'error':{'code':403,'message':'staff only'}}";
         }
-        if (asked.text("/channel").equals("hooked:silent")) {
+        if (asked.cookie().equals("user=racer")) {
+            cluster.asRoot("Admin/RevokeTokens", "revocation {subject: 'racer'}");
+            return "{'result':{'user':'racer'}}";
+        }
+        if (asked.text("/channel").startsWith("hooked:silent")) {
             return "";
         }
         return switch (asked.text("/data")) {
@@ -191,7 +196,7 @@ class UserTokensIT {
         String publish = publishing("chat:ids", "1").replace("payload", "message_id: 'order-2' payload");
         for (String duplicate : List.of("", ".*duplicate: true")) {
             int serial = 0;
-            for (String sender : List.of(token("users", "eve"), ANN, token("unspecified", "bob"), ROOT)) {
+            for (String sender : List.of(token("users", "eve"), ANN, ROOT)) {
                 node.rpc("Messaging/Publish", sender, publish).await(" serial: " + ++serial + " " + duplicate);
             }
         }
@@ -210,6 +215,21 @@ class UserTokensIT {
 
         AccessProbe history = cluster.asRoot("Messaging/History", "channel: 'chat:requests'");
         assertFalse(history.has("second"), history::toString);
+    }
+
+    @Test
+    void aDeletionWithoutAnOwnerCountsForEveryRetry() {
+        String purge = "channel: 'chat:jobs' all: true request_id: 'job-1'";
+        cluster.publish("chat:jobs", "first");
+        node.rpc("Deletion/DeleteMessages", token("unspecified", "worker-1", AccessCluster.caps()), purge)
+                .await("<end>OK");
+        cluster.publish("chat:jobs", "second");
+
+        for (String sender : List.of(token("unspecified", "worker-2", AccessCluster.caps()), ANN)) {
+            node.rpc("Deletion/DeleteMessages", sender, purge).await("<end>OK");
+        }
+
+        cluster.asRoot("Messaging/History", "channel: 'chat:jobs'").await("second");
     }
 
     @Test
@@ -297,6 +317,48 @@ class UserTokensIT {
                     "ServerApi/Refresh",
                     "user: 'gil' expire_at: " + (Instant.now().getEpochSecond() + 2));
             third.await("<end>UNAUTHENTICATED");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/events?channel=chat:race", "/connection/uni_sse"})
+    void aRevocationWhileTheConnectHookDecidesCoversItsApproval(String route) {
+        try (AccessProbe racer = route.contains("uni_")
+                ? node.connect(route, "user=racer", "chat:race")
+                : node.http(route, "user=racer", "")) {
+            racer.await("<end>|HTTP/1.1 401");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Disconnect, ''", "Unsubscribe, channel: 'hooked:silent-still'"})
+    void theBackendReachesASessionThatIsStillConnecting(String method, String more) {
+        int before = cluster.backend.asked("subscribe", "hooked:silent-still").size();
+        try (AccessProbe session = node.connect("/connection/uni_sse", token("users", "hal"), "hooked:silent-still")) {
+            eventually(
+                    "asked",
+                    () -> cluster.backend
+                                    .asked("subscribe", "hooked:silent-still")
+                                    .size()
+                            > before);
+
+            cluster.asRoot("ServerApi/" + method, "user: 'hal' " + more);
+
+            session.await("force (dis|re)connect");
+        }
+    }
+
+    @Test
+    void noMessageThatIsPublishedAfterADisconnectReachesTheStream() {
+        for (int round = 0; round < 5; round++) {
+            try (AccessProbe stream = node.rpc("Messaging/Subscribe", token("users", "ida"), "channel: 'chat:after'")) {
+                stream.await("subscribed");
+                cluster.asRoot("ServerApi/Disconnect", "user: 'ida'");
+                cluster.publish("chat:after", "secret");
+
+                stream.await("<end>UNAUTHENTICATED");
+                assertFalse(stream.has("secret"), stream::toString);
+            }
         }
     }
 

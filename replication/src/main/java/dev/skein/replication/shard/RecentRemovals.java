@@ -19,6 +19,9 @@ record RecentRemovals(PendingWrites writes, Progress progress) {
 
     Optional<RemovalResult> find(Removal removal) throws InvalidProtocolBufferException {
         byte[] row = removal.getRequestId().isEmpty() ? null : writes.get(key(removal));
+        if (row == null && removal.getOwner() != 0) {
+            return find(removal.toBuilder().clearOwner().build());
+        }
         return row == null ? Optional.empty() : Optional.of(RemovalResult.parseFrom(row));
     }
 
@@ -38,6 +41,7 @@ record RecentRemovals(PendingWrites writes, Progress progress) {
     /** With the channel, so that a caller cannot affect another channel's removals by its choice of id. */
     private static byte[] key(Removal removal) {
         RowWriter key = new RowWriter().number(Keys.REMOVALS).number(BY_ID);
-        return key.text(removal.getChannel()).bytes(removal.getRequestId()).done();
+        key.text(removal.getChannel()).bytes(removal.getRequestId());
+        return (removal.getOwner() == 0 ? key : key.number(removal.getOwner())).done();
     }
 }

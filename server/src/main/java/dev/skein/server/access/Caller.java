@@ -49,6 +49,7 @@ public final class Caller implements UserStreams.Stream {
     /** When the backend wants the stream to end, in wall-clock milliseconds. */
     private volatile long disconnectMs = Long.MAX_VALUE;
 
+    private volatile Runnable disconnected = () -> {};
     private final Supplier<String> clientId =
             Suppliers.memoize(() -> UUID.randomUUID().toString());
     private String authorization = "";
@@ -301,6 +302,14 @@ public final class Caller implements UserStreams.Stream {
         if (disconnectMs > time.wallMillis()) {
             disconnectMs = wallMillis;
         }
+        if (wallMillis <= time.wallMillis()) {
+            disconnected.run();
+        }
+    }
+
+    /** Sets what makes the stream ask for {@link #problem} at once. It runs on any thread, and must not block. */
+    public void onDisconnected(Runnable listener) {
+        disconnected = listener;
     }
 
     /** Goes on with a new credential of the same holder; null, or why not. */
@@ -323,6 +332,7 @@ public final class Caller implements UserStreams.Stream {
                     "a stream cannot change between a user's and a service's token; connect again");
         }
         grant = newer;
+        disconnectAt(Long.MAX_VALUE);
         seen = AccessState.NOTHING;
         rights.forget();
         return null;

@@ -103,7 +103,7 @@ public final class ChannelRights {
 
     /** Whether the caller's message and request ids are kept apart from those of others. */
     public boolean hasOwnIds() {
-        return !new ChangeRights(caller).isService() && access.state().featureLevel() >= FeatureLevel.IDENTITY;
+        return isUser() && access.state().featureLevel() >= FeatureLevel.IDENTITY;
     }
 
     /** Whether the node names such a caller in each message of a section. */

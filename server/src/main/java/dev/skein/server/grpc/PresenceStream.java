@@ -98,6 +98,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         this.hooks =
                 caller != null && caller.rights().isUser() ? caller.rights().askHooks(loop) : null;
         if (caller != null) {
+            caller.onDisconnected(() -> loop.execute(this::look));
             // The protocol cannot end one channel. The client enters the others again.
             caller.rights().onUnsubscribed(loop, channel -> {
                 if (asking || entered.containsKey(channel.full()) || watched.containsKey(channel.full())) {
@@ -391,13 +392,18 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
     private void lookLater() {
         loop.schedule(CHECK_MILLIS, () -> {
-            Error problem = ended ? null : problem();
-            if (problem != null) {
-                fail(problem);
-            } else if (!ended) {
+            look();
+            if (!ended) {
                 lookLater();
             }
         });
+    }
+
+    private void look() {
+        Error problem = ended ? null : problem();
+        if (problem != null) {
+            fail(problem);
+        }
     }
 
     /** After a namespace is deleted, the client connects again and enters those of its channels that exist. */

@@ -64,6 +64,10 @@ final class Sessions {
         }
         int number = opened.incrementAndGet();
         S session = kind.apply(new Admission(number, parts, loops.here(number), transport, caller));
+        if (caller != null) {
+            caller.onDisconnected(
+                    () -> session.loop().execute(() -> session.tick(parts.time().nanoTime(), false)));
+        }
         parts.open().add(session);
         session.loop().execute(() -> {
             session.begin();

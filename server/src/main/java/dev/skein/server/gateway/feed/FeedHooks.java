@@ -37,9 +37,10 @@ final class FeedHooks {
 
     void connect(Hook hook, Consumer<Caller> admitted, Consumer<Error> refused) {
         AccessControl access = parts.access().orElseThrow();
+        long askedMs = parts.time().wallMillis();
         hooks.connect(hook, ConnectRequest.getDefaultInstance(), outcome -> {
             if (outcome instanceof HookOutcome.Approved approved) {
-                admit(access, approved.admit(access, hook.config(), parts.time().wallMillis()), admitted, refused);
+                admit(access, approved.admit(access, hook.config(), askedMs), admitted, refused);
             } else {
                 refused.accept(error(outcome, Reason.REASON_UNAUTHENTICATED));
             }

@@ -52,12 +52,16 @@ public sealed interface HookOutcome {
             return claims(result);
         }
 
-        /** The credential that a connect hook's result gives. Without a result, the client is at most a guest. */
-        public AccessVerdict admit(AccessControl access, HookConfig hook, long nowMs) {
+        /**
+         * The credential that a connect hook's result gives. Without a result, the client is at most a guest.
+         *
+         * @param askedMs when the hook was asked, so that a revocation during its decision covers the credential
+         */
+        public AccessVerdict admit(AccessControl access, HookConfig hook, long askedMs) {
             if (!hasResult) {
                 return access.authenticate(null);
             }
-            Grant.Hook source = new Grant.Hook(result.getUser(), nowMs, connectionClaims());
+            Grant.Hook source = new Grant.Hook(result.getUser(), askedMs, connectionClaims());
             return access.admit(source, hook.allow(), expiresMs());
         }
 

@@ -81,6 +81,7 @@ public final class EdgeSession implements Live {
     private long pingDueNanos;
     private long pingedNanos;
     private boolean pinged;
+    private boolean inAudience;
 
     /** A subscription for which the client waits. */
     private record ByCommand(ClientConnection client, int commandId) implements EdgeSubscription.Asker {
@@ -188,6 +189,8 @@ public final class EdgeSession implements Live {
     void obey(SteerSessionsRequest order) {
         if (state == State.CONNECTED) {
             orders.obey(order);
+        } else if (state == State.CONNECTING) {
+            orders.obeyWhileConnecting(order);
         }
     }
 
@@ -406,10 +409,11 @@ public final class EdgeSession implements Live {
         Hook hook = request.getToken().isEmpty() ? parts.hooks().of(Event.CONNECT) : null;
         if (hook != null) {
             state = State.AUTHENTICATING;
+            long askedMs = parts.time().wallMillis();
             client.hooks().connect(hook, request, outcome -> {
                 if (!(outcome instanceof HookOutcome.Approved approved)) {
                     client.decline(outcome, error -> refuseConnect(commandId, error));
-                } else if (client.carries(approved.data()) && credential.admits(commandId, hook, approved)) {
+                } else if (client.carries(approved.data()) && credential.admits(commandId, hook, approved, askedMs)) {
                     admitted(commandId, request, approved.data());
                 }
             });
@@ -424,6 +428,8 @@ public final class EdgeSession implements Live {
         ConnectionClaims claims = credential.claims();
         attachMeta();
         client.identify(credential.user(), claims.info());
+        shared.audience().arrived(client.info().getUser(), this);
+        inAudience = true;
         served.open(claims, request, new ServerSubscriptions.Opening() {
             @Override
             public void begun(Map<String, SubscribeResult> results) {
@@ -447,7 +453,6 @@ public final class EdgeSession implements Live {
     private void connected(
             int commandId, ConnectRequest request, Map<String, SubscribeResult> subscriptions, ByteString data) {
         state = State.CONNECTED;
-        shared.audience().arrived(client.info().getUser(), this);
         long interval = TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
         pingDueNanos = parts.time().nanoTime() + interval / 2 + parts.random().nextLong(interval / 2);
         ConnectResult.Builder result = ConnectResult.newBuilder()
@@ -578,7 +583,7 @@ public final class EdgeSession implements Live {
         if (state == State.ENDED) {
             return;
         }
-        if (state == State.CONNECTED) {
+        if (inAudience) {
             shared.audience().left(client.info().getUser(), this);
         }
         state = State.ENDED;

@@ -159,10 +159,10 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         channels.keySet().forEach(presence::recheck);
     }
 
-    /** Ends the subscriptions to a channel, under all of its names. */
-    void endByServer(String channel) {
+    /** The subscriptions to a channel, under all of its names. */
+    List<EdgeSubscription> named(String channel) {
         String full = ChannelName.parse(PrivateChannels.normalize(channel)).full();
-        List.copyOf(channels.values()).stream().filter(each -> each.isOf(full)).forEach(EdgeSubscription::endByServer);
+        return channels.values().stream().filter(each -> each.isOf(full)).toList();
     }
 
     /** Ends all without a word. */

@@ -80,10 +80,9 @@ final class SessionCredential {
     }
 
     /** The same after the connect hook's approval. */
-    boolean admits(int commandId, Hook hook, HookOutcome.Approved approved) {
+    boolean admits(int commandId, Hook hook, HookOutcome.Approved approved, long askedMs) {
         AccessControl access = parts.access().orElseThrow();
-        AccessVerdict verdict =
-                approved.admit(access, hook.config(), parts.time().wallMillis());
+        AccessVerdict verdict = approved.admit(access, hook.config(), askedMs);
         if (verdict instanceof AccessVerdict.Refused refused) {
             // Not "token expired", after which an SDK would ask for a token.
             boolean expired = refused.error().getReason() == Reason.REASON_CREDENTIAL_EXPIRED;

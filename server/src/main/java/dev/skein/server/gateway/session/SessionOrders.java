@@ -37,15 +37,26 @@ final class SessionOrders {
     void obey(SteerSessionsRequest request) {
         switch (request.getOrderCase()) {
             case SUBSCRIBE -> subscribe(request.getSubscribe());
-            case UNSUBSCRIBE -> channels.endByServer(request.getUnsubscribe().getChannel());
+            case UNSUBSCRIBE ->
+                channels.named(request.getUnsubscribe().getChannel()).forEach(EdgeSubscription::endByServer);
             case DISCONNECT -> disconnect(request.getDisconnect());
             case REFRESH -> refresh(request.getRefresh());
             case ORDER_NOT_SET -> log.debug("ignored a server API command of a later release");
         }
     }
 
+    /** Nothing may precede the connect result, so the session connects again in place of an unsubscribe push. */
+    void obeyWhileConnecting(SteerSessionsRequest request) {
+        if (request.hasDisconnect() || request.getRefresh().getExpired()) {
+            obey(request);
+        } else if (request.hasUnsubscribe()
+                && !channels.named(request.getUnsubscribe().getChannel()).isEmpty()) {
+            session.client().close(Farewell.FORCE_RECONNECT);
+        }
+    }
+
     private void subscribe(SubscribeOrder order) {
-        if (channels.get(order.getChannel()) != null) {
+        if (!channels.named(order.getChannel()).isEmpty()) {
             return;
         }
         if (channels.count() >= parts.subscriptionsMax()) {

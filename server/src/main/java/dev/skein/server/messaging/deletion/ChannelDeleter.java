@@ -29,6 +29,7 @@ import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -70,14 +71,17 @@ public final class ChannelDeleter {
      * @param caller null without access control
      */
     public Supplier<CompletableFuture<DeleteMessagesResponse>> prepare(
-            @Nullable Caller caller, DeleteMessagesRequest sent) {
-        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_DELETE, sent.getChannel());
+            @Nullable Caller caller, DeleteMessagesRequest request) {
+        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_DELETE, request.getChannel());
         if (denied != null) {
             return refused(denied);
         }
-        DeleteMessagesRequest request = caller != null && caller.rights().hasOwnIds() ? withOwnId(sent, caller) : sent;
+        boolean owned = caller != null
+                && caller.rights().hasOwnIds()
+                && !request.getRequestId().isEmpty();
+        long owner = owned ? owner(request, Objects.requireNonNull(caller)) : 0;
         if (!request.hasNotice()) {
-            return () -> delete(request);
+            return () -> delete(request, owner);
         }
         PublishPermit notice = PublishPermit.check(caller, notice(request));
         Error refusal = request.getNotice().hasChange()
@@ -87,25 +91,22 @@ public final class ChannelDeleter {
                 ? refused(refusal.toBuilder()
                         .setText(refusal.getText().replace("channels[0].messages[0]", "notice"))
                         .build())
-                : () -> delete(request.toBuilder()
-                        .setNotice(MessageFields.decode(notice.section().message(0)))
-                        .build());
+                : () -> delete(
+                        request.toBuilder()
+                                .setNotice(MessageFields.decode(notice.section().message(0)))
+                                .build(),
+                        owner);
     }
 
-    /** Otherwise a user's request id would make the backend's deletion with the same id count as a retry. */
-    private static DeleteMessagesRequest withOwnId(DeleteMessagesRequest request, Caller caller) {
-        ByteString id = request.getRequestId();
-        if (id.isEmpty() || id.size() > REQUEST_ID_BYTES_MAX) {
-            return request;
-        }
-        byte[] hash = Hashing.sha256()
-                .newHasher()
-                .putInt(id.size())
-                .putBytes(id.asReadOnlyByteBuffer())
-                .putString(caller.holder(), StandardCharsets.UTF_8)
-                .hash()
-                .asBytes();
-        return request.toBuilder().setRequestId(ByteString.copyFrom(hash)).build();
+    /** Never 0. It includes the id, so that the log cannot link the deletions of an erased user. */
+    private static long owner(DeleteMessagesRequest request, Caller caller) {
+        return 1
+                | Hashing.sha256()
+                        .newHasher()
+                        .putBytes(request.getRequestId().asReadOnlyByteBuffer())
+                        .putString(caller.holder(), StandardCharsets.UTF_8)
+                        .hash()
+                        .asLong();
     }
 
     private static Supplier<CompletableFuture<DeleteMessagesResponse>> refused(Error error) {
@@ -114,17 +115,22 @@ public final class ChannelDeleter {
 
     /** Deletes, or previews. Permissions and notice are checked already. Fails with {@link ReplicationException}. */
     public CompletableFuture<DeleteMessagesResponse> delete(DeleteMessagesRequest request) {
+        return delete(request, 0);
+    }
+
+    private CompletableFuture<DeleteMessagesResponse> delete(DeleteMessagesRequest request, long owner) {
         if (!inFlight.tryAcquire()) {
             return CompletableFuture.failedFuture(new ReplicationException(Errors.overloaded(
                     Checks.text("deletions in progress", IN_FLIGHT_MAX + 1, "at most " + IN_FLIGHT_MAX))));
         }
         return CompletableFuture.completedFuture(request)
                 .thenApply(this::check)
-                .thenCompose(channel -> reads.head(
-                                channel.shard(), channel.name().full(), true)
-                        .thenCompose(extent -> removals.remove(channel.shard(), toLeader(request, channel, extent)))
-                        .thenCompose(
-                                result -> awaitNearest(request, channel).thenApply(seen -> response(channel, result))))
+                .thenCompose(
+                        channel -> reads.head(channel.shard(), channel.name().full(), true)
+                                .thenCompose(extent ->
+                                        removals.remove(channel.shard(), toLeader(request, owner, channel, extent)))
+                                .thenCompose(result ->
+                                        awaitNearest(request, channel).thenApply(seen -> response(channel, result))))
                 .whenComplete((response, failure) -> inFlight.release());
     }
 
@@ -152,7 +158,7 @@ public final class ChannelDeleter {
     }
 
     private static RemoveMessagesRequest toLeader(
-            DeleteMessagesRequest request, Located channel, ChannelExtent extent) {
+            DeleteMessagesRequest request, long owner, Located channel, ChannelExtent extent) {
         if (request.getEpoch() != 0 && request.getEpoch() != extent.epoch()) {
             String present = Long.toUnsignedString(extent.epoch());
             throw new ReplicationException(Errors.of(
@@ -166,6 +172,7 @@ public final class ChannelDeleter {
                 .setRemoval(range(request, extent.lastSerial())
                         .setChannel(channel.name().full())
                         .setEpoch(extent.epoch())
+                        .setOwner(owner)
                         .setRequestId(
                                 request.getRequestId().isEmpty()
                                         ? ByteString.copyFromUtf8(
