@@ -209,17 +209,15 @@ public record Scenario(
                     "a region is down or cut off for two to three minutes",
                     FaultKind.LONG_KILL,
                     FaultKind.LONG_CUT),
-            new Scenario(
+            // An odd number, so that each kind also gets a round without a second fault.
+            scenario(
                     "long-bad-links",
                     "a minute of narrow, slow, lossy or flapping links, with incompressible bulk traffic",
-                    List.of(
-                            FaultKind.LONG_NARROW_LINK,
-                            FaultKind.LONG_SLOW_LINK,
-                            FaultKind.LONG_LOSSY_LINK,
-                            FaultKind.LONG_FLAPPING_LINK),
-                    List.of(),
-                    false,
-                    Set.of()),
+                    FaultKind.LONG_NARROW_LINK,
+                    FaultKind.LONG_SLOW_LINK,
+                    FaultKind.LONG_LOSSY_LINK,
+                    FaultKind.LONG_NARROW_LINK,
+                    FaultKind.LONG_FLAPPING_LINK),
             DELETION,
             CONSUME,
             random());

@@ -54,7 +54,7 @@ public final class Schedule {
         int first = Math.floorMod(new Random(seed).nextInt() + turn, kinds.size());
         faults.add(fault(kinds.get(first), 0, random));
         // A second fault would end the quiet.
-        if (isOverlapping(number, turn) && !scenario.company().isEmpty() && kinds.get(first) != FaultKind.QUIET_SPELL) {
+        if (isOverlapping(number, turn) && kinds.get(first) != FaultKind.QUIET_SPELL) {
             int more = 1 + random.nextInt(FAULTS_MAX - 1);
             for (int i = 0; i < more; i++) {
                 FaultKind kind =
