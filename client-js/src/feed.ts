@@ -1,11 +1,13 @@
-import type { SubscribedContext, Subscription as SdkSubscription, UnsubscribedContext } from 'centrifuge';
-import { backoffMs, Timer } from './async.js';
+import {
+  type SubscribedContext, type Subscription as SdkSubscription, UnauthorizedError, type UnsubscribedContext,
+} from 'centrifuge';
+import { backoffMs, sleep, Timer } from './async.js';
 import type { Connection } from './connection.js';
 import { ErrorCode, notify, SkeinError } from './errors.js';
 import { type Position, toMessage, toPosition } from './messages.js';
 import { onAccepted } from './sdk.js';
 import { type SubscribeOptions, Subscriber, toMember } from './subscription.js';
-import { TokenSource } from './token.js';
+import type { TokenSource } from './token.js';
 
 const SUBSCRIBERS_MAX = 1_024;
 const RESUBSCRIBE_MS_MAX = 5_000;
@@ -14,7 +16,8 @@ const EXPIRY_MARGIN_MS = 2_000;
 
 /**
  * The one subscription that a gateway allows for a channel, shared by the client's subscribers. It outlives
- * connections: on each new one, it resumes from the position of the subscriber that is furthest behind.
+ * connections: on each new one, it resumes from the position of the subscriber that is furthest behind. It uses the
+ * token of the newest subscriber that has one.
  */
 export class Feed {
   position: Position | undefined;
@@ -24,12 +27,13 @@ export class Feed {
   resuming = false;
   /** Replaced, never modified, because a callback may subscribe or close. */
   #subscribers: readonly Subscriber[] = [];
+  /** They join once they have fetched a token, so that a failing token function does not stop the others. */
+  readonly #waiting = new Set<Subscriber>();
   readonly #retry = new Timer();
   #connection?: Connection;
   #detach?: () => void;
   #starts = 0;
   #refusals = 0;
-  #tokens?: TokenSource;
   #hasMembers = false;
   /** Until when the gateway's present admission certainly holds. */
   #admittedUntilMs = 0;
@@ -45,20 +49,16 @@ export class Feed {
   }
 
   add(options: SubscribeOptions): Subscriber {
-    if (this.#subscribers.length === SUBSCRIBERS_MAX) {
+    if (this.#subscribers.length + this.#waiting.size === SUBSCRIBERS_MAX) {
       const text = `subscriptions of ${this.channel}: ${SUBSCRIBERS_MAX + 1} (expected: at most ${SUBSCRIBERS_MAX})`;
       throw new SkeinError(ErrorCode.limitExceeded, text);
     }
     const subscriber = new Subscriber(options, (leaving) => this.#remove(leaving));
-    const needsMore = (subscriber.wantsMembers && !this.#hasMembers) || (options.token && !this.#tokens);
-    this.#subscribers = [...this.#subscribers, subscriber];
-    this.#hasMembers ||= subscriber.wantsMembers;
-    this.#tokens ??= options.token && new TokenSource(this.#tokenFunction(options.token));
-    const start = this.live ? this.position : undefined;
-    if (needsMore || (start && !subscriber.canFollow(start))) {
-      this.#restart();
-    } else if (start) {
-      subscriber.follow(start);
+    if (subscriber.tokens && !this.closed) {
+      this.#waiting.add(subscriber);
+      void this.#joinWithToken(subscriber, subscriber.tokens);
+    } else {
+      this.#join(subscriber);
     }
     return subscriber;
   }
@@ -71,9 +71,9 @@ export class Feed {
   }
 
   end(error: SkeinError): void {
-    const ending = this.#subscribers;
-    this.#close();
-    ending.forEach((subscriber) => subscriber.end(error));
+    const ending = [...this.#subscribers, ...this.#waiting];
+    this.#waiting.clear();
+    this.#endAll(ending, error);
   }
 
   /**
@@ -86,24 +86,64 @@ export class Feed {
     return () => !this.closed && (!this.live || starts !== this.#starts || Date.now() > untilMs);
   }
 
-  /** The function of a subscriber that has left may belong to a view that is gone. */
-  #tokenFunction(first: () => Promise<string>): () => Promise<string> {
-    return () => (this.#subscribers.find(({ options }) => options.token)?.options.token ?? first)();
+  get #tokenOwner(): Subscriber | undefined {
+    return this.#subscribers.filter(({ tokens }) => tokens).at(-1);
   }
 
-  #remove(leaving: Subscriber): void {
-    if (!this.closed) {
-      this.#subscribers = this.#subscribers.filter((each) => each !== leaving);
-      if (this.#subscribers.length === 0) {
-        this.#close();
+  async #joinWithToken(subscriber: Subscriber, tokens: TokenSource): Promise<void> {
+    for (let failures = 0; this.#waiting.has(subscriber); failures++) {
+      const failure: unknown = await tokens.fetch().then(nonEmpty).then(() => undefined, (error: unknown) => error);
+      if (failure instanceof UnauthorizedError) {
+        subscriber.end(new SkeinError(ErrorCode.permissionDenied, 'unauthorized'));
+      } else if (failure) {
+        await sleep(backoffMs(failures, RESUBSCRIBE_MS_MAX));
+      } else if (this.#waiting.delete(subscriber)) {
+        this.#join(subscriber);
       }
     }
   }
 
-  #close(): void {
+  #join(subscriber: Subscriber): void {
+    const needsMore = (subscriber.wantsMembers && !this.#hasMembers) || subscriber.tokens !== undefined;
+    this.#subscribers = [...this.#subscribers, subscriber];
+    this.#hasMembers ||= subscriber.wantsMembers;
+    const start = this.live ? this.position : undefined;
+    if (needsMore || (start && !subscriber.canFollow(start))) {
+      this.#restart();
+    } else if (start) {
+      subscriber.follow(start);
+    }
+  }
+
+  #remove(leaving: Subscriber): void {
+    if (this.#waiting.delete(leaving) || !this.#subscribers.includes(leaving)) {
+      return;
+    }
+    const hadToken = leaving === this.#tokenOwner;
+    this.#subscribers = this.#subscribers.filter((each) => each !== leaving);
+    if (this.closed) {
+      this.#empty();
+    } else if (hadToken) {
+      this.#restart();
+    }
+  }
+
+  /** A subscriber that waits for its token takes the feed over. */
+  #empty(): void {
+    const [next] = this.#waiting;
     this.#subscribers = [];
-    this.attach(undefined);
-    this.changed();
+    if (next) {
+      this.#waiting.delete(next);
+      this.#join(next);
+    } else {
+      this.attach(undefined);
+      this.changed();
+    }
+  }
+
+  #endAll(ending: readonly Subscriber[], error: SkeinError): void {
+    this.#empty();
+    ending.forEach((subscriber) => subscriber.end(error));
   }
 
   #stop(): void {
@@ -123,7 +163,7 @@ export class Feed {
 
   /** Resolves at the first response. The SDK retries temporary errors by itself. */
   async #start(connection: Connection): Promise<void> {
-    const tokens = this.#tokens;
+    const tokens = this.#tokenOwner?.tokens;
     const kept = tokens?.token;
     const since = this.#subscribers.flatMap(({ position }) => position ?? []).sort((a, b) => a.serial - b.serial)[0];
     const source = connection.sdk.newSubscription(this.channel, {
@@ -197,11 +237,16 @@ export class Feed {
   /** @param kept whether the subscribe was refused, with a token that was fetched for an earlier one */
   #unsubscribed({ code, reason }: UnsubscribedContext, kept: boolean): void {
     const isAboutToken = code === ErrorCode.permissionDenied || code === ErrorCode.expired;
-    if (isAboutToken && this.#tokens?.refused(kept)) {
+    const owner = this.#tokenOwner;
+    const error = new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : code, reason);
+    if (isAboutToken && owner?.tokens?.refused(kept)) {
       this.#stop();
       this.#retry.set(backoffMs(this.#refusals++, RESUBSCRIBE_MS_MAX), () => this.#restart());
+    } else if (owner && (isAboutToken || code < ErrorCode.internal)) {
+      // The others may need no token, or have their own.
+      owner.end(error);
     } else {
-      this.end(new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : code, reason));
+      this.#endAll(this.#subscribers, error);
     }
   }
 }

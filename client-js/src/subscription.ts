@@ -2,6 +2,7 @@ import type { ClientInfo } from 'centrifuge';
 import { Deferred } from './async.js';
 import { ErrorCode, notify, SkeinError } from './errors.js';
 import type { Author, Message, Position } from './messages.js';
+import { TokenSource } from './token.js';
 
 export interface SubscribeOptions<T = unknown> {
   /** Gets each message once, in the channel's order. */
@@ -34,6 +35,7 @@ export function toMember({ user, client, connInfo, chanInfo }: ClientInfo): Auth
 export class Subscriber implements Subscription {
   readonly #started = new Deferred<Position>();
   readonly started = this.#started.promise;
+  readonly tokens?: TokenSource;
   position: Position | undefined;
   #hasStarted = false;
   #lost = false;
@@ -44,6 +46,7 @@ export class Subscriber implements Subscription {
     private readonly leave: (subscriber: Subscriber) => void,
   ) {
     this.position = options.after;
+    this.tokens = options.token && new TokenSource(options.token);
   }
 
   get wantsMembers(): boolean {

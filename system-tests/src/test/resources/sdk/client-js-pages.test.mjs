@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { UnauthorizedError } from '@skein/client';
 import { openLink } from './client-js-link.mjs';
 import { allow, api, connect, eventually, follow, gateways, signer } from './client-js-setup.mjs';
 
@@ -131,6 +132,35 @@ test('subscriptions to one channel have their own positions', async (t) => {
 
   assert.deepEqual([serials(first), serials(earlier), resets.length], [[2, 3], [1, 2, 3, 4], 1]);
   assert.deepEqual(serials(foreign), [1, 2, 3, 4].slice(resets[0].serial));
+});
+
+test('the token function of one subscription does not stop another of its channel', async (t) => {
+  const ann = connect(t, 'ann');
+  const messages = await follow(ann, 'undisturbed');
+  const subscribe = (token) => ann.subscribe('undisturbed', { token, onMessage: () => undefined });
+  let calls = 0;
+  const failing = subscribe(() => Promise.reject(new Error(`HTTP 502, call ${++calls}`)));
+  await eventually(() => calls > 1);
+  await ann.publish('undisturbed', 1);
+  failing.close();
+  await assert.rejects(subscribe(() => Promise.reject(new UnauthorizedError(''))).started, { code: 103 });
+  await ann.publish('undisturbed', 2);
+
+  await eventually(() => messages.length === 2);
+});
+
+test('a later subscription brings the rights of its own token', async (t) => {
+  const channel = '$rights';
+  const ann = connect(t, 'ann', { token: onlySubscribes });
+  const token = (rights) => () => signer.subscriptionToken({ user: 'ann', channel, allow: rights });
+  const first = await follow(ann, channel, { token: token([]) });
+  const second = ann.subscribe(channel, { token: token(['publish']), onMessage: () => undefined });
+  await second.started;
+  await ann.publish(channel, 1);
+  second.close();
+  await api.publish(channel, 2);
+
+  await eventually(() => first.length === 2);
 });
 
 test('a view that mounts, unmounts and mounts again has a working room', async (t) => {
