@@ -53,6 +53,12 @@ class UserTokensIT {
         if (asked.text("/channel").equals("hooked:staff")) {
             return "{'error':{'code':403,'message':'staff only'}}";
         }
+        if (asked.text("/channel").equals("hooked:overtaken")) {
+            cluster.asRoot("ServerApi/Unsubscribe", "user: 'jo' channel: 'hooked:overtaken'");
+        }
+        if (asked.text("/channel").equals("hooked:early")) {
+            cluster.asRoot("ServerApi/Subscribe", "user: 'kim' channel: 'chat:added'");
+        }
         if (asked.cookie().equals("user=racer")) {
             cluster.asRoot("Admin/RevokeTokens", "revocation {subject: 'racer'}");
             return "{'result':{'user':'racer'}}";
@@ -359,6 +365,22 @@ class UserTokensIT {
                 stream.await("<end>UNAUTHENTICATED");
                 assertFalse(stream.has("secret"), stream::toString);
             }
+        }
+    }
+
+    @Test
+    void anUnsubscribeWhileTheHookDecidesAlsoStopsARead() {
+        cluster.publish("hooked:overtaken", "secret");
+
+        try (AccessProbe read = node.rpc("Messaging/History", token("users", "jo"), "channel: 'hooked:overtaken'")) {
+            read.await("access has just changed");
+        }
+    }
+
+    @Test
+    void aSubscribeOrderWaitsForTheConnectResult() {
+        try (AccessProbe session = node.connect("/connection/uni_sse", token("users", "kim"), "hooked:early")) {
+            session.await("(?s)connect.*chat:added");
         }
     }
 

@@ -29,7 +29,9 @@ record RecentRemovals(PendingWrites writes, Progress progress) {
         if (removal.getRequestId().isEmpty()) {
             return;
         }
-        byte[] slot = Keys.numbered(Keys.REMOVALS, BY_ORDINAL + progress.removals++ % REMEMBERED);
+        // Users have slots of their own, so that a user in a loop cannot make the shard forget a backend's id.
+        long first = BY_ORDINAL + (removal.getOwner() == 0 ? 0 : REMEMBERED);
+        byte[] slot = Keys.numbered(Keys.REMOVALS, first + progress.removals++ % REMEMBERED);
         byte[] oldest = writes.get(slot);
         if (oldest != null) {
             writes.remove(oldest);

@@ -100,6 +100,18 @@ final class RemovalTest {
     }
 
     @Test
+    void aUsersRemovalsDoNotDisplaceTheBackendsRequestId() {
+        Removal.Builder backend = range(1, 1).setRequestId(ByteString.copyFromUtf8("job"));
+        room.remove(backend);
+        for (int i = 0; i < RecentRemovals.REMEMBERED; i++) {
+            room.remove(
+                    range(1, 1).setRequestId(ByteString.copyFromUtf8("r" + i)).setOwner(7));
+        }
+
+        assertTrue(room.remove(backend).getDuplicate());
+    }
+
+    @Test
     void aPurgeBeforeATimeKeepsTheMessagesOfThatTime() {
         long time = room.publish("a", "b", "c").shard.now;
         room.publish("d").remove(range(2, 2));

@@ -291,6 +291,15 @@ public final class ClientHooks {
         }
     }
 
+    /** A read's approval is out of date if the backend has unsubscribed the user while the hook decided. */
+    private HookOutcome unlessRemoved(Call call, HookOutcome outcome) {
+        boolean removed =
+                hooks.approvals().wasRemoved(call.request.getUser(), call.request.getChannel(), call.removalsBefore);
+        return removed && outcome instanceof HookOutcome.Approved
+                ? new HookOutcome.Refused(Refusal.INTERNAL.error("the user's access has just changed; try again"))
+                : outcome;
+    }
+
     private void ended(Call call, HookOutcome outcome) {
         if (closed) {
             return;
@@ -305,7 +314,7 @@ public final class ClientHooks {
             remember(call, outcome);
         }
         if (!call.cancelled) {
-            call.then.accept(outcome);
+            call.then.accept(event == Event.SUBSCRIBE && call.sharesLimit ? unlessRemoved(call, outcome) : outcome);
         }
         startNext();
     }

@@ -40,6 +40,12 @@ public final class RecentApprovals {
         }
     }
 
+    /** Whether the approval was removed after {@link #removals} returned this value. */
+    boolean wasRemoved(String user, String channel, long removalsBefore) {
+        Entry entry = ends.getIfPresent(key(user, channel));
+        return entry != null && entry.removal() > removalsBefore;
+    }
+
     long removals() {
         return removals.get();
     }

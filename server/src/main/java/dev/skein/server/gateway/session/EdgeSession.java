@@ -477,6 +477,9 @@ public final class EdgeSession implements Live {
             result.setExpires(true).setTtl(ttl);
         }
         client.reply(Reply.newBuilder().setId(commandId).setConnect(result).build());
+        for (var waiting = orders.takeWaiting(); waiting != null; waiting = orders.takeWaiting()) {
+            obey(waiting);
+        }
         while (state == State.CONNECTED && !early.isEmpty()) {
             handle(early.remove());
         }

@@ -15,6 +15,9 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.Farewell;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,10 @@ final class SessionOrders {
 
     private static final Logger log = LoggerFactory.getLogger(SessionOrders.class);
 
+    /** Orders for a session that is connecting. Reached: it has to connect again. */
+    private static final int WAITING_MAX = 64;
+
+    private final Queue<SteerSessionsRequest> waiting = new ArrayDeque<>(0);
     private final EdgeParts parts;
     private final SessionParts session;
     private final SessionChannels channels;
@@ -45,18 +52,28 @@ final class SessionOrders {
         }
     }
 
-    /** Nothing may precede the connect result, so the session connects again in place of an unsubscribe push. */
+    /** Nothing may precede the connect result, so an order waits for it, or the session connects again. */
     void obeyWhileConnecting(SteerSessionsRequest request) {
         if (request.hasDisconnect() || request.getRefresh().getExpired()) {
             obey(request);
         } else if (request.hasUnsubscribe()
                 && !channels.named(request.getUnsubscribe().getChannel()).isEmpty()) {
             session.client().close(Farewell.FORCE_RECONNECT);
+        } else if (waiting.size() < WAITING_MAX) {
+            waiting.add(request);
+        } else {
+            session.client().close(Farewell.FORCE_RECONNECT);
         }
     }
 
+    /** The next order that has waited for the connect result, or null. */
+    @Nullable
+    SteerSessionsRequest takeWaiting() {
+        return waiting.poll();
+    }
+
     private void subscribe(SubscribeOrder order) {
-        if (!channels.named(order.getChannel()).isEmpty()) {
+        if (channels.get(order.getChannel()) != null) {
             return;
         }
         if (channels.count() >= parts.subscriptionsMax()) {

@@ -29,7 +29,6 @@ import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -76,10 +75,7 @@ public final class ChannelDeleter {
         if (denied != null) {
             return refused(denied);
         }
-        boolean owned = caller != null
-                && caller.rights().hasOwnIds()
-                && !request.getRequestId().isEmpty();
-        long owner = owned ? owner(request, Objects.requireNonNull(caller)) : 0;
+        long owner = caller != null && caller.rights().hasOwnIds() ? owner(request, caller) : 0;
         if (!request.hasNotice()) {
             return () -> delete(request, owner);
         }
@@ -100,6 +96,10 @@ public final class ChannelDeleter {
 
     /** Never 0. It includes the id, so that the log cannot link the deletions of an erased user. */
     private static long owner(DeleteMessagesRequest request, Caller caller) {
+        if (request.getRequestId().isEmpty()) {
+            // It gets a random id.
+            return 1;
+        }
         return 1
                 | Hashing.sha256()
                         .newHasher()
