@@ -32,6 +32,7 @@ export class Feed {
   readonly #retry = new Timer();
   #connection?: Connection;
   #detach?: () => void;
+  #added = 0;
   #starts = 0;
   #refusals = 0;
   #hasMembers = false;
@@ -53,9 +54,8 @@ export class Feed {
       const text = `subscriptions of ${this.channel}: ${SUBSCRIBERS_MAX + 1} (expected: at most ${SUBSCRIBERS_MAX})`;
       throw new SkeinError(ErrorCode.limitExceeded, text);
     }
-    const subscriber = new Subscriber(options, (leaving) => this.#remove(leaving));
+    const subscriber = new Subscriber(options, this.#added++, (leaving) => this.#remove(leaving));
     if (subscriber.tokens && !this.closed) {
-      this.#waiting.add(subscriber);
       void this.#joinWithToken(subscriber, subscriber.tokens);
     } else {
       this.#join(subscriber);
@@ -83,14 +83,39 @@ export class Feed {
   watchAdmission(): () => boolean {
     const untilMs = this.live ? this.#admittedUntilMs : 0;
     const starts = this.#starts;
-    return () => !this.closed && (!this.live || starts !== this.#starts || Date.now() > untilMs);
+    const awaited = this.#waiting.size > 0;
+    return () => !this.closed && (!this.live || starts !== this.#starts || Date.now() > untilMs || awaited);
   }
 
   get #tokenOwner(): Subscriber | undefined {
     return this.#subscribers.filter(({ tokens }) => tokens).at(-1);
   }
 
-  async #joinWithToken(subscriber: Subscriber, tokens: TokenSource): Promise<void> {
+  /** Lets the others continue while the owner has no usable token. Returns false if there are none. */
+  #suspend(owner: Subscriber | undefined): boolean {
+    const hasOthers = owner?.tokens && owner === this.#tokenOwner && this.#subscribers.length > 1;
+    if (hasOthers) {
+      this.#subscribers = this.#subscribers.filter((each) => each !== owner);
+      void this.#joinWithToken(owner, owner.tokens, backoffMs(owner.suspensions++, RESUBSCRIBE_MS_MAX));
+      this.#restartWithNewToken();
+    }
+    return Boolean(hasOthers);
+  }
+
+  async #fetchToken(owner: Subscriber, tokens: TokenSource): Promise<string> {
+    try {
+      return nonEmpty(await tokens.fetch());
+    } catch (failure) {
+      if (!(failure instanceof UnauthorizedError)) {
+        this.#suspend(owner);
+      }
+      throw failure;
+    }
+  }
+
+  async #joinWithToken(subscriber: Subscriber, tokens: TokenSource, delayMs = 0): Promise<void> {
+    this.#waiting.add(subscriber);
+    await sleep(delayMs);
     for (let failures = 0; this.#waiting.has(subscriber); failures++) {
       const failure: unknown = await tokens.fetch().then(nonEmpty).then(() => undefined, (error: unknown) => error);
       if (failure instanceof UnauthorizedError) {
@@ -98,18 +123,21 @@ export class Feed {
       } else if (failure) {
         await sleep(backoffMs(failures, RESUBSCRIBE_MS_MAX));
       } else if (this.#waiting.delete(subscriber)) {
+        subscriber.hasFreshToken = true;
         this.#join(subscriber);
       }
     }
   }
 
   #join(subscriber: Subscriber): void {
-    const needsMore = (subscriber.wantsMembers && !this.#hasMembers) || subscriber.tokens !== undefined;
-    this.#subscribers = [...this.#subscribers, subscriber];
+    const needsMore = subscriber.wantsMembers && !this.#hasMembers;
+    this.#subscribers = [...this.#subscribers, subscriber].sort((one, other) => one.order - other.order);
     this.#hasMembers ||= subscriber.wantsMembers;
     const start = this.live ? this.position : undefined;
-    if (needsMore || (start && !subscriber.canFollow(start))) {
+    if (subscriber === this.#tokenOwner) {
       this.#restart();
+    } else if (needsMore || (start && !subscriber.canFollow(start))) {
+      this.#restartWithNewToken();
     } else if (start) {
       subscriber.follow(start);
     }
@@ -124,7 +152,7 @@ export class Feed {
     if (this.closed) {
       this.#empty();
     } else if (hadToken) {
-      this.#restart();
+      this.#restartWithNewToken();
     }
   }
 
@@ -154,6 +182,12 @@ export class Feed {
     this.#starts++;
   }
 
+  /** The backend may just have unsubscribed the user. A restart hides that, and the kept token would undo it. */
+  #restartWithNewToken(): void {
+    this.#tokenOwner?.tokens?.refused(true);
+    this.#restart();
+  }
+
   #restart(): void {
     this.#stop();
     const connection = this.#connection;
@@ -163,14 +197,15 @@ export class Feed {
 
   /** Resolves at the first response. The SDK retries temporary errors by itself. */
   async #start(connection: Connection): Promise<void> {
-    const tokens = this.#tokenOwner?.tokens;
+    const owner = this.#tokenOwner;
+    const tokens = owner?.tokens;
     const kept = tokens?.token;
     const since = this.#subscribers.flatMap(({ position }) => position ?? []).sort((a, b) => a.serial - b.serial)[0];
     const source = connection.sdk.newSubscription(this.channel, {
       recoverable: true,
       since: since && { offset: since.serial, epoch: since.epoch },
       token: kept ?? '',
-      getToken: tokens && (() => tokens.fetch().then(nonEmpty)),
+      getToken: owner && tokens && (() => this.#fetchToken(owner, tokens)),
       joinLeave: this.#hasMembers,
       minResubscribeDelay: 100,
       maxResubscribeDelay: RESUBSCRIBE_MS_MAX,
@@ -196,11 +231,13 @@ export class Feed {
     onAccepted(source, (ttlSeconds) => (this.#admittedUntilMs = Date.now() + 1_000 * ttlSeconds - EXPIRY_MARGIN_MS));
     source.on('subscribed', (result) => this.#subscribed(result));
     source.on('subscribing', () => (this.live = this.resuming = false));
-    source.on('error', ({ type }) => {
+    source.on('error', ({ type, error }) => {
       this.resuming = false;
       if (type === 'configuration') {
         // The connection's token has expired. The SDK blames the subscription, and would end it.
         connection.close();
+      } else if (error.code === ErrorCode.tokenExpired) {
+        this.#suspend(this.#tokenOwner);
       }
     });
     source.on('join', ({ info }) => this.#subscribers.forEach((each) => notify(each.options.onJoin, toMember(info))));
@@ -230,6 +267,7 @@ export class Feed {
     this.position = start;
     this.live = true;
     this.#refusals = 0;
+    this.#subscribers.forEach((subscriber) => subscriber.admitted());
     this.changed();
     this.#subscribers.forEach((subscriber) => subscriber.follow(start));
   }
@@ -239,9 +277,11 @@ export class Feed {
     const isAboutToken = code === ErrorCode.permissionDenied || code === ErrorCode.expired;
     const owner = this.#tokenOwner;
     const error = new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : code, reason);
-    if (isAboutToken && owner?.tokens?.refused(kept)) {
-      this.#stop();
-      this.#retry.set(backoffMs(this.#refusals++, RESUBSCRIBE_MS_MAX), () => this.#restart());
+    if (isAboutToken && owner?.tokens?.refused(kept && !owner.hasFreshToken)) {
+      if (!this.#suspend(owner)) {
+        this.#stop();
+        this.#retry.set(backoffMs(this.#refusals++, RESUBSCRIBE_MS_MAX), () => this.#restart());
+      }
     } else if (owner && (isAboutToken || code < ErrorCode.internal)) {
       // The others may need no token, or have their own.
       owner.end(error);

@@ -36,6 +36,10 @@ export class Subscriber implements Subscription {
   readonly #started = new Deferred<Position>();
   readonly started = this.#started.promise;
   readonly tokens?: TokenSource;
+  /** Its token was fetched for the subscribe that is under way, so a refusal of it is final. */
+  hasFreshToken = false;
+  /** How often it has left the feed for want of a usable token, since it was last admitted. */
+  suspensions = 0;
   position: Position | undefined;
   #hasStarted = false;
   #lost = false;
@@ -43,6 +47,7 @@ export class Subscriber implements Subscription {
 
   constructor(
     readonly options: SubscribeOptions,
+    readonly order: number,
     private readonly leave: (subscriber: Subscriber) => void,
   ) {
     this.position = options.after;
@@ -57,6 +62,11 @@ export class Subscriber implements Subscription {
   canFollow({ epoch, serial }: Position): boolean {
     const own = this.position;
     return !own || (own.serial >= serial && (own.epoch === epoch || own.epoch === ''));
+  }
+
+  admitted(): void {
+    this.hasFreshToken = false;
+    this.suspensions = 0;
   }
 
   /** The channel cannot continue from its position. */

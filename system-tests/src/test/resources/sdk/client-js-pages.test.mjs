@@ -149,6 +149,38 @@ test('the token function of one subscription does not stop another of its channe
   await eventually(() => messages.length === 2);
 });
 
+for (const [name, fail] of Object.entries(FAILURES)) {
+  test(`${name} in place of the first subscriber's token does not hold up the second`, async (t) => {
+    const ann = connect(t, 'ann');
+    const channel = `second.${name.length}${name.at(-1)}`;
+    ann.subscribe(channel, { token: async () => fail(), onMessage: () => undefined });
+    const messages = await follow(ann, channel);
+    await api.publish(channel, 1);
+
+    await eventually(() => messages.length === 1);
+  });
+}
+
+test('a subscriber that leaves does not undo an unsubscribe that is on its way', async (t) => {
+  const link = await openLink(t);
+  const channel = '$banned';
+  const ann = connect(t, 'banned', link.options);
+  let [banned, error] = [false];
+  const token = async () =>
+    (banned ? Promise.reject(new UnauthorizedError('')) : signer.subscriptionToken({ user: 'banned', channel }));
+  await follow(ann, channel, { token, onError: (each) => (error = each) });
+  const second = ann.subscribe(channel, { token, onMessage: () => undefined });
+  await second.started;
+
+  link.sessions.at(-1).pause();
+  banned = true;
+  await api.call('unsubscribe', { user: 'banned', channel });
+  second.close();
+  link.sessions.at(-1).resume();
+
+  await eventually(() => error);
+});
+
 test('a later subscription brings the rights of its own token', async (t) => {
   const channel = '$rights';
   const ann = connect(t, 'ann', { token: onlySubscribes });
