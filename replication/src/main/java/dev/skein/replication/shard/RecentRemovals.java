@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
@@ -29,15 +30,23 @@ record RecentRemovals(PendingWrites writes, Progress progress) {
         if (removal.getRequestId().isEmpty()) {
             return;
         }
-        // Users have slots of their own, so that a user in a loop cannot make the shard forget a backend's id.
-        long first = BY_ORDINAL + (removal.getOwner() == 0 ? 0 : REMEMBERED);
-        byte[] slot = Keys.numbered(Keys.REMOVALS, first + progress.removals++ % REMEMBERED);
+        long ordinal = removal.getOwner() == 0 ? progress.removals++ % REMEMBERED : REMEMBERED + nextUserSlot();
+        byte[] slot = Keys.numbered(Keys.REMOVALS, BY_ORDINAL + ordinal);
         byte[] oldest = writes.get(slot);
         if (oldest != null) {
             writes.remove(oldest);
         }
         writes.put(slot, key(removal));
         writes.put(key(removal), result.toByteArray());
+    }
+
+    /** Users share a second ring, so that a user in a loop cannot make the shard forget a backend's id. */
+    private int nextUserSlot() {
+        byte[] key = Keys.numbered(Keys.REMOVALS, BY_ORDINAL + 2 * REMEMBERED);
+        byte[] stored = writes.get(key);
+        int slot = stored == null ? 0 : Ints.fromByteArray(stored);
+        writes.put(key, Ints.toByteArray((slot + 1) % REMEMBERED));
+        return slot;
     }
 
     /** With the channel, so that a caller cannot affect another channel's removals by its choice of id. */

@@ -103,10 +103,11 @@ final class RemovalTest {
     void aUsersRemovalsDoNotDisplaceTheBackendsRequestId() {
         Removal.Builder backend = range(1, 1).setRequestId(ByteString.copyFromUtf8("job"));
         room.remove(backend);
-        for (int i = 0; i < RecentRemovals.REMEMBERED; i++) {
+        for (int i = 1; i < 2 * RecentRemovals.REMEMBERED; i++) {
             room.remove(
                     range(1, 1).setRequestId(ByteString.copyFromUtf8("r" + i)).setOwner(7));
         }
+        room.remove(range(1, 1).setRequestId(ByteString.copyFromUtf8("another job")));
 
         assertTrue(room.remove(backend).getDuplicate());
     }
