@@ -83,7 +83,7 @@ export class Feed {
   watchAdmission(): () => boolean {
     const untilMs = this.live ? this.#admittedUntilMs : 0;
     const starts = this.#starts;
-    const awaited = this.#waiting.size > 0;
+    const awaited = [...this.#waiting].some(({ suspensions }) => suspensions === 0);
     return () => !this.closed && (!this.live || starts !== this.#starts || Date.now() > untilMs || awaited);
   }
 
@@ -96,6 +96,7 @@ export class Feed {
     const hasOthers = owner?.tokens && owner === this.#tokenOwner && this.#subscribers.length > 1;
     if (hasOthers) {
       this.#subscribers = this.#subscribers.filter((each) => each !== owner);
+      owner.tokens.refused(true);
       void this.#joinWithToken(owner, owner.tokens, backoffMs(owner.suspensions++, RESUBSCRIBE_MS_MAX));
       this.#restartWithNewToken();
     }
@@ -103,12 +104,18 @@ export class Feed {
   }
 
   async #fetchToken(owner: Subscriber, tokens: TokenSource): Promise<string> {
+    const spare = owner.spareToken;
+    owner.spareToken = undefined;
     try {
       return nonEmpty(await tokens.fetch());
     } catch (failure) {
-      if (!(failure instanceof UnauthorizedError)) {
-        this.#suspend(owner);
+      if (failure instanceof UnauthorizedError) {
+        throw failure;
       }
+      if (spare) {
+        return (tokens.token = spare);
+      }
+      this.#suspend(owner);
       throw failure;
     }
   }
@@ -116,12 +123,12 @@ export class Feed {
   async #joinWithToken(subscriber: Subscriber, tokens: TokenSource, delayMs = 0): Promise<void> {
     this.#waiting.add(subscriber);
     await sleep(delayMs);
-    for (let failures = 0; this.#waiting.has(subscriber); failures++) {
+    while (this.#waiting.has(subscriber)) {
       const failure: unknown = await tokens.fetch().then(nonEmpty).then(() => undefined, (error: unknown) => error);
       if (failure instanceof UnauthorizedError) {
         subscriber.end(new SkeinError(ErrorCode.permissionDenied, 'unauthorized'));
       } else if (failure) {
-        await sleep(backoffMs(failures, RESUBSCRIBE_MS_MAX));
+        await sleep(backoffMs(subscriber.suspensions++, RESUBSCRIBE_MS_MAX));
       } else if (this.#waiting.delete(subscriber)) {
         subscriber.hasFreshToken = true;
         this.#join(subscriber);
@@ -144,7 +151,11 @@ export class Feed {
   }
 
   #remove(leaving: Subscriber): void {
-    if (this.#waiting.delete(leaving) || !this.#subscribers.includes(leaving)) {
+    if (this.#waiting.delete(leaving) && !this.#detach) {
+      // The others may have been waiting for its token.
+      this.#restart();
+    }
+    if (!this.#subscribers.includes(leaving)) {
       return;
     }
     const hadToken = leaving === this.#tokenOwner;
@@ -184,7 +195,11 @@ export class Feed {
 
   /** The backend may just have unsubscribed the user. A restart hides that, and the kept token would undo it. */
   #restartWithNewToken(): void {
-    this.#tokenOwner?.tokens?.refused(true);
+    const owner = this.#tokenOwner;
+    if (owner?.tokens?.token) {
+      owner.spareToken = owner.tokens.token;
+      owner.tokens.refused(true);
+    }
     this.#restart();
   }
 
@@ -285,6 +300,9 @@ export class Feed {
     } else if (owner && (isAboutToken || code < ErrorCode.internal)) {
       // The others may need no token, or have their own.
       owner.end(error);
+    } else if (isAboutToken && this.#waiting.size > 0) {
+      // They rely on the token of a subscriber that waits for one. Its return restarts the feed.
+      this.#stop();
     } else {
       this.#endAll(this.#subscribers, error);
     }

@@ -38,7 +38,9 @@ export class Subscriber implements Subscription {
   readonly tokens?: TokenSource;
   /** Its token was fetched for the subscribe that is under way, so a refusal of it is final. */
   hasFreshToken = false;
-  /** How often it has left the feed for want of a usable token, since it was last admitted. */
+  /** Its previous token, for the case that the backend is down when a restart asks for a new one. */
+  spareToken?: string;
+  /** How often it has had no usable token, since it was last admitted. */
   suspensions = 0;
   position: Position | undefined;
   #hasStarted = false;

@@ -181,6 +181,36 @@ test('a subscriber that leaves does not undo an unsubscribe that is on its way',
   await eventually(() => error);
 });
 
+test('a subscription keeps its token when another closes while the token endpoint is down', async (t) => {
+  const channel = '$outage';
+  const ann = connect(t, 'ann', { token: onlySubscribes });
+  let down = false;
+  const token = () => (down ? Promise.reject(new Error('down')) : signer.subscriptionToken({ user: 'ann', channel }));
+  const messages = await follow(ann, channel, { token });
+  const second = ann.subscribe(channel, { token, onMessage: () => undefined });
+  await second.started;
+  down = true;
+  second.close();
+  ann.subscribe(channel, { token, onMessage: () => undefined });
+  await api.publish(channel, 1);
+
+  await eventually(() => messages.length === 1);
+  await assert.rejects(ann.publish(channel, 2), { code: 103 });
+});
+
+test('a subscription without a token outlasts a failed renewal of the token that it relies on', async (t) => {
+  const channel = '$rider';
+  const ann = connect(t, 'ann');
+  let calls = 0;
+  const sign = () => signer.subscriptionToken({ user: 'ann', channel, ttlSeconds: calls === 1 ? 3 : 600 });
+  await follow(ann, channel, { token: async () => ([2, 3, 4].includes(++calls) ? '<h1>502</h1>' : sign()) });
+  const messages = await follow(ann, channel);
+  await eventually(() => calls > 4);
+  await api.publish(channel, 1);
+
+  await eventually(() => messages.length === 1);
+});
+
 test('a later subscription brings the rights of its own token', async (t) => {
   const channel = '$rights';
   const ann = connect(t, 'ann', { token: onlySubscribes });
