@@ -5,11 +5,15 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
@@ -19,6 +23,7 @@ import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -77,6 +82,27 @@ class DeadLettersIT {
 
         assertEquals("kept copy", letters.texts("dead1"));
         assertFalse(Letters.isOnDisk(directory, "secret-"));
+    }
+
+    @Test
+    void aLetterNamesTheAuthorOfItsOriginalButOnlyAModeratorMayChangeIt() {
+        letters.create(NamespaceSpec.named("talk").withHomeRegion("eu").withChanges());
+        letters.publish("talk:a", OutgoingMessage.of("rude").withUser("ann"));
+        letters.rejectAndDeleteGroup("talk:a", "talk:dead");
+        assertEquals(
+                "ann",
+                letters.messages("talk:dead").get(0).author().orElseThrow().user());
+
+        for (OutgoingMessage change : List.of(
+                OutgoingMessage.of("polite").withChange(Change.edit(1)), OutgoingMessage.ofChange(Change.delete(1)))) {
+            SkeinException refusal =
+                    assertThrows(SkeinException.class, () -> letters.publish("talk:dead", change.withUser("ann")));
+            assertEquals(Reason.NOT_AUTHOR, refusal.reason());
+        }
+        assertEquals("rude", letters.texts("talk:dead"));
+
+        letters.publish("talk:dead", OutgoingMessage.ofChange(Change.delete(1).asModerator()));
+        assertEquals("", letters.texts("talk:dead"));
     }
 
     @Test

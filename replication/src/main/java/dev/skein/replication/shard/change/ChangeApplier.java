@@ -77,7 +77,7 @@ public final class ChangeApplier implements LabelListener {
         ChannelHead head = channels.head(channel.toString());
         for (int i = 0; i < slice.count(); i++) {
             MessageBody body = MessageFields.decode(section.message(slice.ordinal() + i));
-            Label label = Label.of(channel, body);
+            Label label = Label.of(channel, section, body);
             channels.label(head, firstSerial + i, label);
             index.add(
                     head,

@@ -7,12 +7,13 @@ import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
-import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.SectionView;
 
 /**
  * What a posting says about one message in a namespace with changes. Apply cannot read the log, and decides by labels.
@@ -27,9 +28,13 @@ import dev.skein.wire.ChannelKey;
 public record Label(ChangeKind kind, ByteString user, long target, long reaction, int payloadBytes) {
     public static final int USER_BYTES = 12;
 
-    /** A body that cannot be decoded is an original without an author, on every replica. */
-    public static Label of(ChannelKey channel, ByteString body) {
-        return of(channel, MessageFields.decode(body));
+    /**
+     * For a message that is being stored. A dead letter names the author of its original, who does not own the letter.
+     * A body that cannot be decoded is an original without an author, on every replica.
+     */
+    public static Label of(ChannelKey channel, SectionView section, MessageBody body) {
+        Label label = of(channel, body);
+        return LetterFormat.isLetter(section.producer()) && !label.isChange() ? original(ByteString.EMPTY) : label;
     }
 
     public static Label of(ChannelKey channel, MessageBody body) {

@@ -14,6 +14,7 @@ import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.replication.shard.change.ChangeRows;
 import dev.skein.replication.shard.change.Located;
 import dev.skein.replication.shard.change.Original;
@@ -161,7 +162,7 @@ final class FoldedReader {
         MessageBody body = decode(placed, original.message());
         FoldedMessage.Builder folded = FoldedMessage.newBuilder().setVersion(original.version());
         if (original.version() != serial) {
-            body = revise(original, new Revisions(body, folded));
+            body = revise(original, new Revisions(body, LetterFormat.isLetter(placed.producer()), folded));
             extraReads += folded.getAppendsCount();
         }
         return folded.addAllReactions(totals(original, own))

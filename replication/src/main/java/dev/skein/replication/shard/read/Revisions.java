@@ -19,9 +19,10 @@ final class Revisions {
     private final FoldedMessage.Builder folded;
     private final String author;
 
-    Revisions(MessageBody original, FoldedMessage.Builder folded) {
+    /** @param isLetter a dead letter has an author, but its headers are not from a hook */
+    Revisions(MessageBody original, boolean isLetter, FoldedMessage.Builder folded) {
         this.body = original.toBuilder();
-        this.folded = folded.addAllKeptHeaders(isOfClient(original) ? List.of() : tags(original));
+        this.folded = folded.addAllKeptHeaders(isOfClient(original) && !isLetter ? List.of() : tags(original));
         this.author = Authors.user(original);
     }
 

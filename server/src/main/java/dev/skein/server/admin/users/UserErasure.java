@@ -54,8 +54,8 @@ public final class UserErasure {
     private static final List<String> NEVER_REACHED = List.of(
             "backups that were made before now",
             "copies that subscribers, webhooks and consumer groups have received",
-            "dead letters whose originals retention had already removed",
-            "messages that name no author: from services, deletion notices, and gRPC without changes or a hook",
+            "dead letters from before feature level 8 whose originals retention had already removed",
+            "messages that name no author: from services, deletion notices, and some gRPC publishes before level 8",
             "edits that the user made as a moderator, until their messages are deleted",
             "namespaces deleted in the last 10 minutes, which nodes erase by themselves",
             "channel names, message ids, and hashes of the name and of reactions in the index",

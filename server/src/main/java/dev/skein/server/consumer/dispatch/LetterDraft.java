@@ -147,7 +147,8 @@ final class LetterDraft {
                 .addHeaders(header("attempts", Integer.toString(letter.attempts())))
                 // A parser's error often quotes the payload.
                 .addHeaders(header("reason", withContent ? letter.reason() : "omitted"));
-        if (withContent) {
+        // A replica of an earlier release would take the author for the letter's owner.
+        if (withContent && state.getFeatureLevel() >= FeatureLevel.IDENTITY) {
             Authors.of(original)
                     .ifPresent(author -> body.addHeaders(
                             Header.newBuilder().setKey(Authors.HEADER).setValue(author.toByteString())));
