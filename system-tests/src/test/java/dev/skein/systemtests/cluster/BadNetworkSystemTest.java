@@ -100,8 +100,9 @@ class BadNetworkSystemTest {
         }
     }
 
+    /** The node may lose its leaderships and its client meanwhile. */
     @Test
-    void aLargePublishIsForwardedAndReplicatedOverASlowLink() throws IOException {
+    void largePublishesThroughANodeOnASlowLinkAreStoredOnce() throws IOException {
         try (SkeinClient client = builder().build()) {
             client.publish("warm", noise(1)).join();
             try (WanRemote wan = cluster.wan()) {
@@ -111,9 +112,8 @@ class BadNetworkSystemTest {
             // Between them, these channels have leaders on the other nodes too.
             for (String channel : channelPerShard()) {
                 assertEquals(1, client.publish(channel, noise(250_000)).join().serial());
+                assertEquals(2, client.publish(channel, noise(1)).join().serial());
             }
-
-            assertEquals(0, client.stats().publishesResent());
         }
     }
 
