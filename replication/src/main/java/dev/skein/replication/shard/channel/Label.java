@@ -34,7 +34,8 @@ public record Label(ChangeKind kind, ByteString user, long target, long reaction
      */
     public static Label of(ChannelKey channel, SectionView section, MessageBody body) {
         Label label = of(channel, body);
-        return LetterFormat.isLetter(section.producer()) && !label.isChange() ? original(ByteString.EMPTY) : label;
+        boolean isLetter = section.firstSequence() == 1 && LetterFormat.isLetter(section.producer());
+        return isLetter && !label.isChange() ? original(ByteString.EMPTY) : label;
     }
 
     public static Label of(ChannelKey channel, MessageBody body) {

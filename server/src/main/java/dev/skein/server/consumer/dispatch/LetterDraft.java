@@ -149,7 +149,9 @@ final class LetterDraft {
                 .addHeaders(header("reason", withContent ? letter.reason() : "omitted"));
         // A replica of an earlier release would take the author for the letter's owner.
         if (withContent && state.getFeatureLevel() >= FeatureLevel.IDENTITY) {
+            // With a client, readers would take the letter's headers for a hook's tags, which an edit drops.
             Authors.of(original)
+                    .map(author -> author.toBuilder().clearClient().build())
                     .ifPresent(author -> body.addHeaders(
                             Header.newBuilder().setKey(Authors.HEADER).setValue(author.toByteString())));
         }
