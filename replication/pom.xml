@@ -45,6 +45,7 @@
                 <include>**/InMemoryShardStore.class</include>
                 <include>**/InMemoryShardStore$*.class</include>
                 <include>**/HastyLeader.class</include>
+                <include>**/WireProxy.class</include>
                 <include>**/LyingDisk.class</include>
                 <include>**/LyingDisk$*.class</include>
                 <include>META-INF/services/*Defects</include>

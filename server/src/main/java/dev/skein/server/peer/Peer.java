@@ -28,7 +28,16 @@ public record Peer(NodeId node, ManagedChannel channel, Duration timeout) {
 
     /** The same for a response that may hold a refusal, which becomes a {@link ReplicationException}. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Function<R, Error> refusal) {
-        return call(method, request).thenApply(response -> {
+        return unlessRefused(call(method, request), refusal);
+    }
+
+    /** The same for a read with a large response. The timeout ends with the response's first bytes. */
+    public <Q, R> CompletableFuture<R> download(MethodDescriptor<Q, R> method, Q request, Function<R, Error> refusal) {
+        return unlessRefused(Download.of(channel, method, request, timeout), refusal);
+    }
+
+    private static <R> CompletableFuture<R> unlessRefused(CompletableFuture<R> call, Function<R, Error> refusal) {
+        return call.thenApply(response -> {
             Error error = refusal.apply(response);
             if (!error.equals(Error.getDefaultInstance())) {
                 throw new ReplicationException(error);

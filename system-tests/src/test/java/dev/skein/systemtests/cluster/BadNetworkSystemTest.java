@@ -4,6 +4,7 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import com.google.protobuf.ByteString;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
@@ -14,11 +15,17 @@ import dev.skein.client.SubscribeOptions;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.LocalCluster;
 import dev.skein.local.launch.NodeLaunch;
+import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.Progress;
 import dev.skein.local.wan.Cut;
 import dev.skein.local.wan.LinkChange;
 import dev.skein.local.wan.WanRemote;
+import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.PublishRequest;
+import dev.skein.proto.client.v1.PublishResponse;
 import dev.skein.wire.ChannelHash;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +107,36 @@ class BadNetworkSystemTest {
         }
     }
 
+    @Test
+    void aLargePublishIsForwardedOverASlowLinkAtTheFirstAttempt() throws IOException {
+        String leader;
+        try (SkeinClient client = builder().build()) {
+            client.publish("forwarded", noise(1)).join();
+            leader = client.admin().status(true).join().namespaces().stream()
+                    .flatMap(namespace -> namespace.shardStatus().stream())
+                    .filter(shard -> shard.shard() == ChannelHash.shardOf("default:forwarded", 3))
+                    .findFirst()
+                    .orElseThrow()
+                    .leader();
+        }
+        NodeRecord follower = cluster.state().nodes().stream()
+                .filter(node -> !node.id().equals(leader))
+                .findFirst()
+                .orElseThrow();
+        try (WanRemote wan = cluster.wan()) {
+            wan.change(Cut.off(follower.id()), LinkChange.narrow(80_000));
+        }
+
+        ManagedChannel connection =
+                NettyChannelBuilder.forTarget(follower.client()).usePlaintext().build();
+        try {
+            PublishResponse response = MessagingGrpc.newBlockingStub(connection).publish(request("forwarded", 250_000));
+            assertEquals(2, response.getReceipts(0).getSerial());
+        } finally {
+            connection.shutdownNow();
+        }
+    }
+
     /** The node may lose its leaderships and its client meanwhile. */
     @Test
     void largePublishesThroughANodeOnASlowLinkAreStoredOnce() throws IOException {
@@ -114,6 +151,7 @@ class BadNetworkSystemTest {
                 assertEquals(1, client.publish(channel, noise(250_000)).join().serial());
                 assertEquals(2, client.publish(channel, noise(1)).join().serial());
             }
+            assertEquals(0, client.stats().publishesResent());
         }
     }
 
@@ -158,9 +196,25 @@ class BadNetworkSystemTest {
                 .requestTimeout(PATIENCE);
     }
 
+    private PublishRequest request(String channel, int size) {
+        PublishRequest.Builder request = PublishRequest.newBuilder();
+        request.getPublishBuilder()
+                .setTimeoutMs(30_000)
+                .getSectionBuilder()
+                .addChannelsBuilder()
+                .setChannel(channel)
+                .addMessagesBuilder()
+                .setPayload(ByteString.copyFrom(randomBytes(size)));
+        return request.build();
+    }
+
     private OutgoingMessage noise(int size) {
+        return OutgoingMessage.of(randomBytes(size));
+    }
+
+    private byte[] randomBytes(int size) {
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);
-        return OutgoingMessage.of(bytes);
+        return bytes;
     }
 }

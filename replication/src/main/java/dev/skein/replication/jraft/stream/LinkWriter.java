@@ -1,6 +1,7 @@
 package dev.skein.replication.jraft.stream;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.SendWindow;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import io.grpc.stub.CallStreamObserver;
@@ -113,13 +114,12 @@ final class LinkWriter {
 
     private LinkFrames.Builder next() {
         SendWindow pace = window;
+        long now = setup.time().nanoTime();
         FrameQueue.Batch batch =
-                queue.poll(LinkLimits.MESSAGE_BYTES, pace == null ? Integer.MAX_VALUE : pace.room(), splits);
+                queue.poll(LinkLimits.MESSAGE_BYTES, pace == null ? Integer.MAX_VALUE : pace.room(now), splits);
         LinkFrames.Builder message =
                 LinkFrames.newBuilder().addAllFrames(batch.frames()).setFragment(batch.fragment());
-        if (pace != null
-                && pace.send(
-                        batch.dataBytes(), batch.firstDataCall(), setup.time().nanoTime())) {
+        if (pace != null && pace.send(batch.dataBytes(), batch.firstDataCall(), now)) {
             message.addFrames(PROBE);
         }
         return message;

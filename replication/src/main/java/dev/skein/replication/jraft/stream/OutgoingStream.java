@@ -7,6 +7,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ProtocolVersions;
+import dev.skein.core.SendWindow;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;

@@ -3,6 +3,7 @@ package dev.skein.server.messaging.peer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
@@ -52,6 +53,11 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
     /** The caller's, from its echoes; frames arrive one at a time. */
     private String region = "";
 
+    /** The beginning of the next section. Above the limit of a message, it is only counted. */
+    private ByteString fragments = ByteString.EMPTY;
+
+    private long fragmentBytes;
+
     // Owned by the event loop.
     private long incompleteBytes;
     private long progressNanos = System.nanoTime();
@@ -94,18 +100,32 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
         long call = frame.getCallId();
         if (frame.getGroup().isEmpty()) {
             region = frame.getRegion().length() <= REGION_CHARS_MAX ? frame.getRegion() : "";
-            answer(ForwardResult.newBuilder().setCallId(call));
+            keep(frame.getFragment());
+            answer(ForwardResult.newBuilder().setCallId(call).setJoinsFragments(true));
             return;
         }
+        ByteString section = fragments.concat(frame.getSection());
+        boolean tooLarge = fragmentBytes > Limits.GRPC_MESSAGE_BYTES_MAX;
+        long sectionBytes = fragmentBytes + frame.getSection().size();
+        fragments = ByteString.EMPTY;
+        fragmentBytes = 0;
         Optional<ShardReplica> replica = replica(frame.getGroup());
-        if (replica.isEmpty()) {
+        if (tooLarge) {
+            String text = Checks.text("section bytes", sectionBytes, "at most " + Limits.GRPC_MESSAGE_BYTES_MAX);
+            answer(refusal(call, Errors.of(Reason.REASON_INVALID_ARGUMENT, text)));
+        } else if (replica.isEmpty()) {
             String text = Checks.text("shard", frame.getGroup(), "one with a replica on this node");
             answer(refusal(call, Errors.of(Reason.REASON_NO_REPLICA, text)));
-        } else if (frame.getSection().isEmpty()) {
+        } else if (section.isEmpty()) {
             answer(whoLeads(call, replica.get()));
         } else {
-            publish(call, frame.getSection(), replica.get());
+            publish(call, section, replica.get());
         }
+    }
+
+    private void keep(ByteString fragment) {
+        fragmentBytes += fragment.size();
+        fragments = fragmentBytes > Limits.GRPC_MESSAGE_BYTES_MAX ? ByteString.EMPTY : fragments.concat(fragment);
     }
 
     @Override

@@ -59,7 +59,7 @@ final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
 
     private final NodeId peer;
-    private final String ownRegion;
+    private final ForwardFrame hello;
     private final ManagedChannel channel;
     private final Loop loop;
     private final TimeSource time;
@@ -82,7 +82,10 @@ final class ForwardLink {
 
     ForwardLink(NodeId peer, String ownRegion, ManagedChannel channel, Loop loop, TimeSource time) {
         this.peer = peer;
-        this.ownRegion = ownRegion;
+        this.hello = ForwardFrame.newBuilder()
+                .setCallId(HELLO_CALL)
+                .setRegion(ownRegion)
+                .build();
         this.channel = channel;
         this.loop = loop;
         this.time = time;
@@ -149,15 +152,13 @@ final class ForwardLink {
                     Reason.REASON_NO_LEADER, "node: " + peer + " (expected: a reachable node that accepts publishes)");
         }
         Stream present = Objects.requireNonNull(stream);
-        Call call = new Call(frame.setCallId(++lastCall).build(), size, whenDone);
+        Call call = new Call(++lastCall, size, whenDone);
         if (calls.isEmpty()) {
             present.resetSilence();
         }
         calls.put(lastCall, call);
         bytes += size;
-        if (present.established) {
-            call.send(present);
-        }
+        present.queue.add(frame.setCallId(lastCall).build(), time.nanoTime());
         present.watch();
         return null;
     }
@@ -186,7 +187,11 @@ final class ForwardLink {
             }
 
             if (result.getCallId() == HELLO_CALL) {
-                establish(from);
+                establish(from, result);
+                return;
+            }
+            if (result.getCallId() == ForwardQueue.PROBE_CALL) {
+                from.queue.acknowledge(time.nanoTime());
                 return;
             }
             call = calls.remove(result.getCallId());
@@ -200,12 +205,11 @@ final class ForwardLink {
         }
     }
 
-    private void establish(Stream opened) {
-        if (!opened.established) {
-            opened.established = true;
+    private void establish(Stream opened, ForwardResult echo) {
+        if (!opened.queue.isOpen()) {
             wasBroken = false;
             connectionsInVain = 0;
-            calls.values().forEach(call -> call.send(opened));
+            opened.queue.open(echo.getJoinsFragments(), time.nanoTime());
         }
     }
 
@@ -213,11 +217,13 @@ final class ForwardLink {
     private void broken(@Nullable Stream which) {
         List<Call> unanswered;
         Stream present;
+        long firstUnsent;
         synchronized (this) {
             present = stream;
             if (which != null && which != present) {
                 return;
             }
+            firstUnsent = present == null ? Long.MAX_VALUE : present.queue.close();
             stream = null;
             wasBroken = true;
             brokenNanos = time.nanoTime();
@@ -228,11 +234,11 @@ final class ForwardLink {
                 present.cancel();
             }
         }
-        if (which != null && present != null && present.established) {
+        if (which != null && present != null && present.queue.isOpen()) {
             LOG.info("the stream of publishes to node {} broke with {} requests in flight", peer, unanswered.size());
         }
         unanswered.forEach(call -> call.whenDone.accept(NodeProposals.refused(
-                call.sent ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_NO_LEADER,
+                call.id < firstUnsent ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_NO_LEADER,
                 "the stream to node " + peer + " broke")));
     }
 
@@ -245,9 +251,9 @@ final class ForwardLink {
         synchronized (this) {
             long now = time.nanoTime();
             int doublings = Math.min(connectionsInVain, PATIENCE_DOUBLINGS_MAX);
-            dead = silent.established || now - connectingNanos > WatchedStream.SILENCE_NANOS_MAX << doublings;
+            dead = silent.queue.isOpen() || now - connectingNanos > WatchedStream.SILENCE_NANOS_MAX << doublings;
             if (dead) {
-                connectionsInVain += silent.established ? 0 : 1;
+                connectionsInVain += silent.queue.isOpen() ? 0 : 1;
                 connectingNanos = now;
             }
         }
@@ -263,7 +269,7 @@ final class ForwardLink {
                 return;
             }
             if (!watched.isSilent()) {
-                if (watched.established) {
+                if (watched.queue.isOpen()) {
                     watched.sayHello();
                 }
                 watched.watch();
@@ -274,28 +280,11 @@ final class ForwardLink {
     }
 
     /** An unanswered frame. */
-    private static final class Call {
-
-        private final ForwardFrame frame;
-        private final int size;
-        private final Consumer<PublishOutcome> whenDone;
-        private boolean sent;
-
-        Call(ForwardFrame frame, int size, Consumer<PublishOutcome> whenDone) {
-            this.frame = frame;
-            this.size = size;
-            this.whenDone = whenDone;
-        }
-
-        void send(Stream stream) {
-            sent = true;
-            stream.send(frame);
-        }
-    }
+    private record Call(long id, int size, Consumer<PublishOutcome> whenDone) {}
 
     /** One life of the stream. */
     private final class Stream extends WatchedStream<ForwardFrame, ForwardResult> {
-        private boolean established;
+        private final ForwardQueue queue = new ForwardQueue(hello, this::send);
 
         Stream() {
             super(loop, time);
@@ -317,10 +306,7 @@ final class ForwardLink {
         }
 
         void sayHello() {
-            send(ForwardFrame.newBuilder()
-                    .setCallId(HELLO_CALL)
-                    .setRegion(ownRegion)
-                    .build());
+            send(hello);
         }
     }
 }

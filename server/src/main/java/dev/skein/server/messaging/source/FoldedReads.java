@@ -73,7 +73,7 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
     private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {
         FoldedHistoryRequest wanted = request.getPage();
         long needed = Math.max(wanted.getIncludes(), wanted.getBefore() - 1);
-        return read(shard, wanted.getLocal(), replica -> replica.readFolded(request), peer -> peer.call(
+        return read(shard, wanted.getLocal(), replica -> replica.readFolded(request), peer -> peer.download(
                                 NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError)
                         .thenApply(ReadFoldedResponse::getPage))
                 .thenCompose(page -> wanted.getLocal() && isBehind(page.getPosition(), needed)

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 /** A replica on another node: pages by unary calls, the tail over the one follow stream to that node. */
 final class RemoteSource implements ChannelSource {
 
-    /** A node that takes longer is given up for this read. */
+    /** A node whose response takes longer to begin is given up for this read. */
     static final Duration CALL_TIMEOUT = Duration.ofMillis(1_500);
 
     private final Peer peer;
@@ -54,14 +54,14 @@ final class RemoteSource implements ChannelSource {
                 .setBytesMax(query.bytesMax())
                 .setLinearizable(linearizable);
         query.sinceMillis().ifPresent(request::setSinceMs);
-        return peer.call(NodeServiceGrpc.getReadChannelMethod(), request.build(), ReadChannelResponse::getError)
+        return peer.download(NodeServiceGrpc.getReadChannelMethod(), request.build(), ReadChannelResponse::getError)
                 .thenApply(RemoteSource::page);
     }
 
     @Override
     public CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, Loop loop) {
         return new Peer(peer.node(), peer.channel(), peer.timeout().plusMillis(request.getWaitMs()))
-                .call(NodeServiceGrpc.getScanShardMethod(), request, ScanShardResponse::getError);
+                .download(NodeServiceGrpc.getScanShardMethod(), request, ScanShardResponse::getError);
     }
 
     @Override
@@ -97,7 +97,7 @@ final class RemoteSource implements ChannelSource {
                 .setMax(max)
                 .setLinearizable(true)
                 .build();
-        return peer.call(NodeServiceGrpc.getReadMembersMethod(), request, ReadMembersResponse::getError);
+        return peer.download(NodeServiceGrpc.getReadMembersMethod(), request, ReadMembersResponse::getError);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ForwardFrame;
 import dev.skein.proto.node.v1.ForwardResult;
@@ -58,6 +59,35 @@ class ForwardAdapterIT {
     }
 
     @Test
+    void joinsFragmentsWithTheNextSection() {
+        ByteString section = section("a", "b", "c");
+
+        sendFragment(1, section.substring(0, 5));
+        sendFragment(2, section.substring(5, 9));
+        send(3, section.substring(9));
+        send(4, section("d"));
+
+        assertTrue(results.of(1).getJoinsFragments());
+        assertEquals(List.of(1L, 2L, 3L), results.of(3).getRuns(0).getSerialsList());
+        assertEquals(List.of(4L), results.of(4).getRuns(0).getSerialsList());
+    }
+
+    @Test
+    void refusesFragmentsAboveTheLimitOfAMessageAndGoesOn() {
+        ByteString megabyte = ByteString.copyFrom(new byte[1 << 20]);
+        for (int sent = 0; sent <= Limits.GRPC_MESSAGE_BYTES_MAX; sent += megabyte.size()) {
+            sendFragment(0, megabyte);
+        }
+
+        send(1, section("a"));
+        send(2, section("b"));
+
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, results.of(1).getError().getReason());
+        assertTrue(results.of(1).getError().getText().startsWith("section bytes: "));
+        assertEquals(1, results.of(2).getRuns(0).getSerials(0));
+    }
+
+    @Test
     void saysWhetherItLeads() {
         send(1, ByteString.EMPTY);
         assertEquals(0, results.of(1).getRunsCount());
@@ -84,6 +114,11 @@ class ForwardAdapterIT {
                 .setGroup("default/0")
                 .setSection(section)
                 .build());
+    }
+
+    private void sendFragment(long call, ByteString fragment) {
+        frames.onNext(
+                ForwardFrame.newBuilder().setCallId(call).setFragment(fragment).build());
     }
 
     private static ByteString section(String... texts) {

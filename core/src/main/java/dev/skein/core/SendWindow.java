@@ -1,26 +1,26 @@
-package dev.skein.replication.jraft.stream;
+package dev.skein.core;
 
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the appends in flight on a stream to what the link carries in one round trip plus {@link #QUEUE_NANOS}.
- * Heartbeats and votes overtake appends only in the {@link FrameQueue}. Without this limit they would wait behind
- * socket and router buffers, which hold seconds of data on a slow link.
+ * Limits the data in flight on a stream between nodes to what the link carries in one round trip plus {@link
+ * #QUEUE_NANOS}. Without this limit, heartbeats and votes would wait behind socket and router buffers, which hold
+ * seconds of data on a slow link.
  *
  * <p>The writer follows each quarter of the window with a probe, which the peer answers at once. The response
  * acknowledges everything before the probe, and the bytes ahead of it divided by its round trip are the link's rate.
  * Thread-safe.
  */
-final class SendWindow {
+public final class SendWindow {
 
     static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     static final int BYTES_MIN = 8 << 10;
 
-    /** Its first quarter crosses a link of 100 kbit/s before the stream counts as silent. */
-    static final int BYTES_AT_START = 64 << 10;
+    /** A node's few streams together fill a link of 1 Mbit/s for less than a second. */
+    static final int BYTES_AT_START = 32 << 10;
 
     static final int BYTES_MAX = 32 << 20;
 
@@ -28,6 +28,9 @@ final class SendWindow {
     private static final int ROOM_BYTES_MIN = 1 << 10;
 
     private static final int PROBES_PER_WINDOW = 4;
+
+    /** A window that has needed no probe for this long is larger than the traffic, and the link may have slowed. */
+    static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * @param through the bytes sent before it since the stream began
@@ -43,11 +46,24 @@ final class SendWindow {
     private long acknowledged;
     private long firstCall;
     private long baseNanos = Long.MAX_VALUE;
+    private long sizedNanos;
 
     /** The bytes that the next message may carry; 0 while the window is full. */
-    synchronized int room() {
+    public synchronized int room(long nowNanos) {
+        if (bytes > BYTES_AT_START && probes.isEmpty() && nowNanos - sizedNanos >= UNUSED_NANOS) {
+            shrinkToTraffic(nowNanos);
+        }
         long free = bytes - (sent - acknowledged);
         return free < ROOM_BYTES_MIN ? 0 : (int) Math.min(free, bytes / PROBES_PER_WINDOW);
+    }
+
+    /** The bytes since the last probe were so few that they count as arrived. */
+    private void shrinkToTraffic(long nowNanos) {
+        double perPeriod = (double) (sent - probed) * UNUSED_NANOS / (nowNanos - sizedNanos);
+        bytes = (int) Math.max(BYTES_AT_START, Math.min(bytes, PROBES_PER_WINDOW * perPeriod));
+        probed = sent;
+        acknowledged = sent;
+        sizedNanos = nowNanos;
     }
 
     /**
@@ -56,7 +72,7 @@ final class SendWindow {
      *
      * @param call the first call that has bytes in the message
      */
-    synchronized boolean send(long messageBytes, long call, long nowNanos) {
+    public synchronized boolean send(long messageBytes, long call, long nowNanos) {
         if (sent == probed) {
             firstCall = call;
         }
@@ -72,12 +88,13 @@ final class SendWindow {
     }
 
     /** Takes the response to the oldest probe, and returns the first call that it has advanced. */
-    synchronized OptionalLong acknowledge(long nowNanos) {
+    public synchronized OptionalLong acknowledge(long nowNanos) {
         Probe probe = probes.poll();
         if (probe == null) {
             return OptionalLong.empty();
         }
         acknowledged = probe.through;
+        sizedNanos = nowNanos;
         resize(probe.bytesAhead, Math.max(1, nowNanos - probe.sentNanos));
         return OptionalLong.of(probe.firstCall);
     }

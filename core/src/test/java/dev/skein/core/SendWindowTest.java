@@ -1,4 +1,4 @@
-package dev.skein.replication.jraft.stream;
+package dev.skein.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -55,7 +55,7 @@ class SendWindowTest {
 
     @Test
     void aTrickleDoesNotMakeASlowLinkLookFast() {
-        int before = window.room();
+        int before = window.room(now);
         for (int i = 1; i <= 10_000; i++) {
             now += 100 * MILLIS;
             if (window.send(200, i, now)) {
@@ -63,7 +63,25 @@ class SendWindowTest {
             }
         }
 
-        assertEquals(before, window.room());
+        assertEquals(before, window.room(now));
+    }
+
+    @Test
+    void aRateThatIsNoLongerUsedIsForgotten() {
+        int atStart = window.room(now);
+        run(100_000_000, 1, 1_000);
+
+        for (int i = 1; i <= 50; i++) {
+            now += 100 * MILLIS;
+            responses.forEach(response -> window.acknowledge(now));
+            responses.clear();
+            assertTrue(window.room(now) > 0);
+            if (window.send(200, i, now)) {
+                responses.add(now);
+            }
+        }
+
+        assertEquals(atStart, window.room(now));
     }
 
     @Test
@@ -71,7 +89,7 @@ class SendWindowTest {
         assertFalse(window.send(100, 7, 0));
         assertTrue(window.send(SendWindow.BYTES_AT_START, 8, 0));
 
-        assertEquals(0, window.room());
+        assertEquals(0, window.room(now));
         assertEquals(OptionalLong.of(7), window.acknowledge(MILLIS));
         assertEquals(OptionalLong.empty(), window.acknowledge(MILLIS));
     }
@@ -86,7 +104,7 @@ class SendWindowTest {
             }
             int bytes;
             do {
-                bytes = window.room();
+                bytes = window.room(now);
                 sent += bytes;
                 linkFreeAt = Math.max(linkFreeAt, now) + bytes * 1_000L * MILLIS / bytesPerSecond;
                 if (window.send(bytes, 1, now)) {

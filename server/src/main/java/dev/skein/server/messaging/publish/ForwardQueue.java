@@ -1,0 +1,86 @@
+package dev.skein.server.messaging.publish;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.SendWindow;
+import dev.skein.proto.node.v1.ForwardFrame;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/**
+ * The frames that wait for one stream of forwarded publishes. They leave in order, paced by a {@link SendWindow}, so
+ * that a large publish on a slow link does not delay the node's Raft heartbeats. Guarded by its link's lock.
+ */
+final class ForwardQueue {
+    /** The call id of the window's probes. They are echoes, so every release answers them. */
+    static final long PROBE_CALL = Long.MAX_VALUE;
+
+    private final ArrayDeque<ForwardFrame> frames = new ArrayDeque<>();
+    private final SendWindow window = new SendWindow();
+    private final ForwardFrame echo;
+    private final Consumer<ForwardFrame> stream;
+    private boolean open;
+    private boolean splits;
+
+    /** @param echo a frame that the peer answers at once */
+    ForwardQueue(ForwardFrame echo, Consumer<ForwardFrame> stream) {
+        this.echo = echo;
+        this.stream = stream;
+    }
+
+    /** The peer has answered the first echo. Until then, all frames wait. */
+    void open(boolean peerJoinsFragments, long nowNanos) {
+        open = true;
+        splits = peerJoinsFragments;
+        drain(nowNanos);
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    void add(ForwardFrame frame, long nowNanos) {
+        frames.add(frame);
+        drain(nowNanos);
+    }
+
+    /** The peer has answered a probe. */
+    void acknowledge(long nowNanos) {
+        window.acknowledge(nowNanos);
+        drain(nowNanos);
+    }
+
+    /** Drops what waits. Returns the first call that has not left whole, and that the peer thus cannot have proposed. */
+    long close() {
+        ForwardFrame first = frames.peek();
+        frames.clear();
+        return first == null ? Long.MAX_VALUE : first.getCallId();
+    }
+
+    private void drain(long nowNanos) {
+        while (open && !frames.isEmpty()) {
+            int room = window.room(nowNanos);
+            ForwardFrame next = room == 0 ? null : take(room);
+            boolean probes = window.send(next == null ? 0 : next.getSerializedSize(), 0, nowNanos);
+            if (next != null) {
+                stream.accept(next);
+            }
+            if (probes) {
+                stream.accept(echo.toBuilder().setCallId(PROBE_CALL).build());
+            }
+            if (next == null) {
+                return;
+            }
+        }
+    }
+
+    /** Takes the first frame, or as much of it as there is room for. */
+    private ForwardFrame take(int room) {
+        ForwardFrame first = frames.remove();
+        ByteString section = first.getSection();
+        if (!splits || section.size() <= room) {
+            return first;
+        }
+        frames.addFirst(first.toBuilder().setSection(section.substring(room)).build());
+        return echo.toBuilder().setFragment(section.substring(0, room)).build();
+    }
+}

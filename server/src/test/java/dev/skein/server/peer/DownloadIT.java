@@ -1,0 +1,102 @@
+package dev.skein.server.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.NodeId;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.proto.node.v1.ReadChannelRequest;
+import dev.skein.proto.node.v1.ReadChannelResponse;
+import dev.skein.replication.jraft.rpc.WireProxy;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DownloadIT {
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+    /** At the wire's rate, more than twice the timeout. */
+    private static final ReadChannelResponse PAGE = ReadChannelResponse.newBuilder()
+            .addMessages(StoredMessage.newBuilder()
+                    .setBody(MessageBody.newBuilder().setPayload(ByteString.copyFrom(new byte[700_000]))))
+            .build();
+
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private Server server;
+    private WireProxy wire;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void connect() throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
+                .addService(new Pages())
+                .build()
+                .start();
+        wire = new WireProxy(new InetSocketAddress(loopback, server.getPort()), 200_000);
+        channel = NettyChannelBuilder.forTarget(wire.address()).usePlaintext().build();
+        // Connecting must not count against the timeout.
+        NodeServiceGrpc.newBlockingStub(channel).readChannel(request("empty"));
+    }
+
+    @AfterEach
+    void close() {
+        channel.shutdownNow();
+        wire.close();
+        server.shutdownNow();
+    }
+
+    @Test
+    void aResponseThatKeepsArrivingOutlastsTheTimeout() throws Exception {
+        assertEquals(PAGE, download("large").get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aCallWithoutAResponseIsCancelledAndMayBeTriedElsewhere() throws Exception {
+        ExecutionException failure =
+                assertThrows(ExecutionException.class, () -> download("stalled").get(60, TimeUnit.SECONDS));
+
+        assertEquals(
+                Reason.REASON_READ_NOT_CONFIRMED, PeerErrors.ofRead(failure).getReason());
+        cancelled.get(60, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<ReadChannelResponse> download(String name) {
+        return new Peer(new NodeId("far"), channel, TIMEOUT)
+                .download(NodeServiceGrpc.getReadChannelMethod(), request(name), ReadChannelResponse::getError);
+    }
+
+    private static ReadChannelRequest request(String name) {
+        return ReadChannelRequest.newBuilder().setChannel(name).build();
+    }
+
+    private final class Pages extends NodeServiceGrpc.NodeServiceImplBase {
+        @Override
+        public void readChannel(ReadChannelRequest request, StreamObserver<ReadChannelResponse> response) {
+            if (request.getChannel().equals("stalled")) {
+                ((ServerCallStreamObserver<ReadChannelResponse>) response)
+                        .setOnCancelHandler(() -> cancelled.complete(null));
+                return;
+            }
+            response.onNext(request.getChannel().equals("large") ? PAGE : ReadChannelResponse.getDefaultInstance());
+            response.onCompleted();
+        }
+    }
+}
