@@ -125,6 +125,7 @@ public final class SkeinServer implements AutoCloseable {
 
     private SkeinServer(SkeinConfig file, TimeSource time, UnaryOperator<String> listen) {
         this.self = file.node().self();
+        StartPhases phases = new StartPhases();
         boolean started = false;
         try {
             loops = cleanup.add(new EventLoops(id().value(), file.node().eventLoopThreads()));
@@ -134,6 +135,7 @@ public final class SkeinServer implements AutoCloseable {
             NodeTransport transport = cleanup.add(Transports.start(file, directory, time, metrics));
             discovery = new ClusterDiscovery(file, directory, loops, transport, time);
             config = discovery.find();
+            phases.end("discovery");
             NodeContext context = context(time, directory, transport);
 
             replication = cleanup.add(
@@ -228,7 +230,9 @@ public final class SkeinServer implements AutoCloseable {
                 // Admin calls that gateways relay pass the client port's guard.
                 access.count(port);
             }));
+            phases.end("services");
             role.join();
+            phases.end("storage");
             cleanup.add(discovery.follow(replication, router, house));
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
@@ -238,9 +242,11 @@ public final class SkeinServer implements AutoCloseable {
                 log.warn("serving before all configured namespaces exist; check with skein status that the control"
                         + " group has a leader");
             }
+            phases.end("namespaces");
             if (replication.control().getNodesCount() > 1 && !config.node().isGateway()) {
                 LeaderWait.await(replication, failed::isDone);
             }
+            phases.end("leaders");
             if (failed.isDone()) {
                 // For example, it has learned that a recovery declared it lost. It must not accept clients.
                 throw failed.join();
@@ -267,6 +273,8 @@ public final class SkeinServer implements AutoCloseable {
             }
             house.every(ISOLATION_CHECK_MILLIS, () -> draining.cutOff(role.isCutOff()));
             draining.opened(replication.quarantined().isPresent());
+            phases.end("ports");
+            log.info("started in {}", phases.summary());
             started = true;
         } finally {
             if (!started) {

@@ -273,11 +273,17 @@ final class ShardHost {
         if (!removeDeleted()) {
             return;
         }
+        long beganNanos = config.time().nanoTime();
+        int before = shards.size();
         plan.shards().forEach((shard, placed) -> {
             if (!shards.containsKey(shard) && !notStarted.contains(shard) && !held.contains(placed.group())) {
                 start(shard, placed);
             }
         });
+        if (shards.size() > before) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(config.time().nanoTime() - beganNanos);
+            LOG.info("opened {} replicas in {} ms", shards.size() - before, millis);
+        }
     }
 
     /**

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays a starting node's client ports until its replicas know their leaders.
+ * Delays a starting node's client ports until most of its replicas know their leaders.
  *
  * <p>After a full outage, every client reconnects at once with its subscriptions and unanswered publishes. None of that
  * can succeed without leaders, and on a cold JVM it delays votes enough to make elections fail. The wait is bounded,
@@ -28,6 +28,9 @@ public final class LeaderWait {
     /** Replicas open in the background, and a new node has none. */
     static final Duration NO_REPLICAS_TIMEOUT = Duration.ofMillis(500);
 
+    /** The other elections get this time. A shard that has lost its quorum must not keep clients from the rest. */
+    static final Duration MOSTLY_LED_TIMEOUT = Duration.ofMillis(500);
+
     private static final long POLL_MILLIS = 20;
 
     /** What a node knows at one moment. */
@@ -35,6 +38,7 @@ public final class LeaderWait {
         NO_REPLICAS,
         NO_QUORUM,
         ELECTING,
+        MOSTLY_LED,
         LED
     }
 
@@ -57,7 +61,7 @@ public final class LeaderWait {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
-        if (wait.state == State.NO_QUORUM || wait.state == State.ELECTING) {
+        if (wait.state != State.NO_REPLICAS && wait.state != State.LED) {
             LOG.info("serving clients before every local shard has a leader");
         }
     }
@@ -72,6 +76,7 @@ public final class LeaderWait {
                     case NO_REPLICAS -> NO_REPLICAS_TIMEOUT;
                     case NO_QUORUM -> NO_QUORUM_TIMEOUT;
                     case ELECTING -> TIMEOUT;
+                    case MOSTLY_LED -> MOSTLY_LED_TIMEOUT;
                     case LED -> Duration.ZERO;
                 };
         return nowNanos - sinceNanos >= limit.toNanos() || nowNanos - startNanos >= TIMEOUT.toNanos();
@@ -82,9 +87,11 @@ public final class LeaderWait {
         if (replicas.isEmpty()) {
             return State.NO_REPLICAS;
         }
-        if (replicas.stream()
-                .allMatch(replica -> replica.isFenced() || replica.leader().isPresent())) {
-            return State.LED;
+        long led = replicas.stream()
+                .filter(replica -> replica.isFenced() || replica.leader().isPresent())
+                .count();
+        if (2 * led > replicas.size()) {
+            return led == replicas.size() ? State.LED : State.MOSTLY_LED;
         }
         int nodes = replication.control().getNodesCount();
         return 2 * replication.unheard().size() >= nodes ? State.NO_QUORUM : State.ELECTING;

@@ -2,6 +2,7 @@ package dev.skein.server.cluster.health;
 
 import static dev.skein.server.cluster.health.LeaderWait.State.ELECTING;
 import static dev.skein.server.cluster.health.LeaderWait.State.LED;
+import static dev.skein.server.cluster.health.LeaderWait.State.MOSTLY_LED;
 import static dev.skein.server.cluster.health.LeaderWait.State.NO_QUORUM;
 import static dev.skein.server.cluster.health.LeaderWait.State.NO_REPLICAS;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +20,13 @@ class LeaderWaitTest {
         assertFalse(isOver(ELECTING, 0));
         assertFalse(isOver(ELECTING, 5_000));
         assertTrue(isOver(LED, 5_001));
+    }
+
+    @Test
+    void endsSoonAfterMostReplicasHaveALeader() {
+        assertFalse(isOver(ELECTING, 0));
+        assertFalse(isOver(MOSTLY_LED, 1_000));
+        assertTrue(isOver(MOSTLY_LED, 1_500));
     }
 
     @Test
