@@ -1,6 +1,7 @@
 package dev.skein.replication;
 
 import dev.skein.core.NodeId;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -15,14 +16,26 @@ import java.util.concurrent.TimeUnit;
  * @param spreadMillis random addition of up to this much
  * @param patienceMillis others ask for votes first, for this long
  * @param soleHeirOf leaders after whose loss nobody else asks at first
+ * @param voters in the order of preference; empty if there is none
  */
-public record ElectionTiming(int timeoutMillis, int spreadMillis, int patienceMillis, Set<NodeId> soleHeirOf) {
+public record ElectionTiming(
+        int timeoutMillis, int spreadMillis, int patienceMillis, Set<NodeId> soleHeirOf, List<NodeId> voters) {
 
     /** What JRaft is to take for the spread. */
     public static final int DRAWN_SPREAD_MILLIS = 3_000;
 
     /** The part of the spread that who has no rival still waits, so that a node's groups don't all stand in one moment. */
     private static final int ALONE_PART = 8;
+
+    /** A timing without an order of preference. */
+    public ElectionTiming(int timeoutMillis, int spreadMillis, int patienceMillis, Set<NodeId> soleHeirOf) {
+        this(timeoutMillis, spreadMillis, patienceMillis, soleHeirOf, List.of());
+    }
+
+    /** The same with an order of preference. */
+    public ElectionTiming preferring(List<NodeId> order) {
+        return new ElectionTiming(timeoutMillis, spreadMillis, patienceMillis, soleHeirOf, order);
+    }
 
     /** The wait between two requests for votes that JRaft means by a delay, in nanoseconds. */
     public long voteNanos(long delayNanos) {

@@ -27,7 +27,18 @@ public record LiveTiming(RaftTiming atStart, Supplier<ElectionTiming> source) {
                         atStart.electionTimeoutMillis(),
                         present.spreadMillis(),
                         present.patienceMillis(),
-                        present.soleHeirOf());
+                        present.soleHeirOf(),
+                        present.voters());
+    }
+
+    /** Whether the round trips between the voters have lengthened the election timeout. */
+    public boolean isDistant() {
+        return source.get().timeoutMillis() > atStart.electionTimeoutMillis();
+    }
+
+    /** How late a heartbeat may be with the shortest election timeout. */
+    public long graceNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(atStart.electionTimeoutMillis() - atStart.heartbeatMillis());
     }
 
     /** The delay that JRaft would have drawn for a timer if it had started with {@code present}. */

@@ -1,6 +1,7 @@
 package dev.skein.replication.host;
 
 import com.codahale.metrics.Gauge;
+import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.SurvivalGoal;
@@ -96,7 +97,9 @@ final class GroupTiming implements Supplier<ElectionTiming> {
         RaftTiming standard = MeasuredTiming.of(configured(layout), layout.spansRegions(), regions, state.getNetwork());
         return new Derived(
                 state.getVersion(),
-                ElectionOrder.timing(standard, config.self().getNode(), voters).elections());
+                ElectionOrder.timing(standard, config.self().getNode(), voters)
+                        .elections()
+                        .preferring(layout.voters().stream().map(NodeId::new).toList()));
     }
 
     private RaftTiming configured(Layout layout) {

@@ -26,6 +26,9 @@
  *   <li>{@code EarlyPreVotes} delays a pre-vote until the voter's own timeout. Assumes: a refusal changes no state;
  *       the leader counts as alive for {@code getElectionTimeoutMs}. Guard:
  *       {@code RaftLinksIT#aPreVoteShortlyBeforeTheVotersOwnTimeoutIsGranted}.
+ *   <li>{@code EarlyElections} injects {@code TimeoutNow} when a majority suspects the leader. Assumes: a replica in
+ *       another term ignores it; the private fields for term, log and snapshots keep their names. Guard:
+ *       {@code EarlyElectionsIT}.
  *   <li>{@code SnapshotOffers} hides a log mismatch that overlaps a snapshot offer, after which JRaft would never offer
  *       again. Assumes: a failed call restarts replication. Guard: {@code SnapshotOffersTest}.
  *   <li>{@code TermGuard} hides higher terms from a leader whose disk is stalled. Assumes: a leader steps down without

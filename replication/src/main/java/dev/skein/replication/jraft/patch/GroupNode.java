@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -21,9 +22,11 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import dev.skein.core.NodeId;
 import dev.skein.replication.jraft.RaftPeers;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -236,6 +239,37 @@ public final class GroupNode extends NodeImpl {
     /** Whether something that was committed a while ago isn't applied here yet. */
     public boolean isBehind() {
         return catchUp.isLate(look().appliedIndex, System.nanoTime());
+    }
+
+    /**
+     * A voter that follows a leader.
+     *
+     * @param last the last entry of its log
+     */
+    public record Following(PeerId leader, long term, LogId last, List<PeerId> voters) {}
+
+    /**
+     * Empty unless this is a voter that follows such a leader. Also empty while its configuration is changing or may be
+     * out of date, and while somebody holds the node's lock.
+     */
+    public Optional<Following> following(Predicate<PeerId> leaders) {
+        if (!readLock.tryLock()) {
+            return Optional.empty();
+        }
+        try {
+            PeerId leader = getLeaderId();
+            if (getNodeState() != State.STATE_FOLLOWER || leader == null || !leaders.test(leader)) {
+                return Optional.empty();
+            }
+            List<PeerId> voters = getCurrentConf().getPeers();
+            return voters.contains(getNodeId().getPeerId())
+                            && !JRaftFields.isJoint(this)
+                            && !JRaftFields.isInstalling(this)
+                    ? Optional.of(new Following(leader, JRaftFields.term(this), JRaftFields.lastEntry(this), voters))
+                    : Optional.empty();
+        } finally {
+            readLock.unlock();
+        }
     }
 
     /** Whether a request would have to wait for the node's lock now. */

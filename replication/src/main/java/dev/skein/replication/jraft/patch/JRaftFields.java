@@ -5,8 +5,11 @@ import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
+import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.storage.SnapshotExecutor;
 import com.alipay.sofa.jraft.util.ThreadId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -20,6 +23,9 @@ public final class JRaftFields {
     private static final VarHandle LEADER_SEEN = field(NodeImpl.class, "lastLeaderTimestamp", long.class);
     private static final VarHandle FOLLOWER_SEEN = field(Replicator.class, "lastRpcSendTimestamp", long.class);
     private static final VarHandle MEMBERS = field(NodeImpl.class, "conf", ConfigurationEntry.class);
+    private static final VarHandle TERM = field(NodeImpl.class, "currTerm", long.class);
+    private static final VarHandle LOG = field(NodeImpl.class, "logManager", LogManager.class);
+    private static final VarHandle SNAPSHOTS = field(NodeImpl.class, "snapshotExecutor", SnapshotExecutor.class);
     private static final VarHandle READS = field(NodeImpl.class, "readOnlyService", ReadOnlyService.class);
     private static final VarHandle SCANNER =
             field(ReadOnlyServiceImpl.class, "scheduledExecutorService", ScheduledExecutorService.class);
@@ -36,6 +42,21 @@ public final class JRaftFields {
     /** Advances the time of the last acknowledged request, by which a leader decides to step down. No read uses it. */
     public static void followerSeen(ThreadId replicator, long nanos) {
         advance(FOLLOWER_SEEN, replicator.getData(), nanos);
+    }
+
+    /** The node's term. The caller holds the node's lock. */
+    static long term(NodeImpl node) {
+        return (long) TERM.get(node);
+    }
+
+    /** The last entry of the node's log, which may not be on disk yet. */
+    static LogId lastEntry(NodeImpl node) {
+        return ((LogManager) LOG.get(node)).getLastLogId(false);
+    }
+
+    /** Whether the node is downloading or loading a leader's snapshot. */
+    static boolean isInstalling(NodeImpl node) {
+        return SNAPSHOTS.get(node) instanceof SnapshotExecutor snapshots && snapshots.isInstallingSnapshot();
     }
 
     /** Whether the group is in a joint configuration. The caller holds the node's lock. */

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRpcClient implements RpcClient {
 
+    /** The links' tick has the same period, so these beats wake no thread of their own. */
+    private static final int AWAKE_BEAT_MILLIS = 100;
+
     private final VotersLogs votersLogs = new VotersLogs();
     private final SnapshotOffers offers = new SnapshotOffers();
     private @Nullable LinkedNodeOptions options;
@@ -137,9 +140,18 @@ final class LinkRpcClient implements RpcClient {
                 return;
             }
             filtered = bound().leaderSleep().filter(append).before(filtered);
+            beatWhileAwake(link);
         }
         link.invoke(
                 message.get(), bound().loopSteps().onLoop(message.get(), filtered), patience(message.get(), timeoutMs));
+    }
+
+    /** Within a region, the election timeout is already as short as a leader's pauses allow. */
+    private void beatWhileAwake(PeerLink link) {
+        if (bound().isDistant()) {
+            int intervalMillis = Math.min(bound().heartbeatMillis(), AWAKE_BEAT_MILLIS);
+            link.stream().ifPresent(stream -> stream.beatEvery(intervalMillis, bound().timeoutMillis()));
+        }
     }
 
     /** Returns false if the periodic heartbeat must be sent as an ordinary one. */

@@ -57,13 +57,17 @@ public final class LinkedNodeOptions extends NodeOptions {
         this.node = node;
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
-        ReplicaEvents events = new ReplicaEvents(links, followerSleep, leaderSleep, loopSteps);
+        ReplicaEvents events = new ReplicaEvents(node, links, followerSleep, leaderSleep, loopSteps);
         loopSteps.start(node::isLocked);
         node.listen(events);
         node.addReplicatorStateListener(events);
-        return RaftTimers.withElections(
+        boolean started = RaftTimers.withElections(
                 new Elections(timing, mayStand, links.answerTimes(), followerSleep, leaderSleep),
                 () -> node.init(this));
+        if (started) {
+            links.earlyElections().add(node, timing, mayStand);
+        }
+        return started;
     }
 
     /** Whether the node that has these options exchanges no heartbeats of its own. */
@@ -88,6 +92,12 @@ public final class LinkedNodeOptions extends NodeOptions {
     /** The time between heartbeats, as JRaft computes it. */
     int heartbeatMillis() {
         return Math.max(super.getElectionTimeoutMs() / getRaftOptions().getElectionHeartbeatFactor(), 10);
+    }
+
+    /** Whether the voters are so far apart that the election timeout is longer than was configured. */
+    boolean isDistant() {
+        LiveTiming live = timing;
+        return live != null && live.isDistant();
     }
 
     PushedCommit pushedCommit() {

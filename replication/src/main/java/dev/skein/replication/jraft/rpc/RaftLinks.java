@@ -17,6 +17,7 @@ import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.JRaftProperties;
 import dev.skein.replication.jraft.patch.SenderGate;
 import dev.skein.replication.jraft.stream.CommitPush;
+import dev.skein.replication.jraft.stream.FailureDetector;
 import dev.skein.replication.jraft.stream.InboundLinks;
 import dev.skein.replication.jraft.stream.LatencyWatch;
 import dev.skein.replication.jraft.stream.LinkConfig;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -71,9 +73,10 @@ public final class RaftLinks implements AutoCloseable {
     private final LinkSetup setup;
     private final LinkThreads threads;
     /** Whoever reaches this node is reached back: a follower sends nothing until it stands for election, and must not connect then. */
-    private final InboundLinks inbound = new InboundLinks(this::connect);
+    private final InboundLinks inbound = new InboundLinks(this::linked, this::streamEnded);
 
     private final RaftRequests requests;
+    private final EarlyElections earlyElections;
     private final LinkService service;
     private final Map<NodeId, PeerLink> peers = new ConcurrentHashMap<>();
     private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
@@ -92,6 +95,7 @@ public final class RaftLinks implements AutoCloseable {
         setup = new LinkSetup(
                 config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence, latency, processId);
         requests = new RaftRequests(setup, new SenderGate(environment.time()));
+        earlyElections = new EarlyElections(setup, peers, requests::stand);
         service = new LinkService(setup, requests, inbound);
         tickedNanos = environment.time().nanoTime();
     }
@@ -346,7 +350,30 @@ public final class RaftLinks implements AutoCloseable {
 
     PeerLink link(NodeId peer) {
         PeerLink link = peers.get(peer);
-        return link != null ? link : peers.computeIfAbsent(peer, id -> new PeerLink(id, setup, this::up));
+        return link != null
+                ? link
+                : peers.computeIfAbsent(peer, id -> new PeerLink(id, setup, this::up, this::streamEnded));
+    }
+
+    private FailureDetector linked(NodeId peer) {
+        connect(peer);
+        return link(peer).detector();
+    }
+
+    private void streamEnded() {
+        checkLeadersIn(0);
+    }
+
+    private void checkLeadersIn(long nanos) {
+        try {
+            threads.timer.schedule(earlyElections::check, nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            // No group is left.
+        }
+    }
+
+    EarlyElections earlyElections() {
+        return earlyElections;
     }
 
     ResponseLanes responseExecutors() {
@@ -386,6 +413,10 @@ public final class RaftLinks implements AutoCloseable {
         try {
             peers.values().forEach(link -> link.tick(now, stalled));
             inbound.tick();
+            long untilSuspectNanos = earlyElections.check();
+            if (untilSuspectNanos < TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)) {
+                checkLeadersIn(untilSuspectNanos);
+            }
             setup.latency().tick(peers.values(), now);
             unheard = peers.entrySet().stream()
                     .filter(peer -> peer.getValue().isUnheard(now))

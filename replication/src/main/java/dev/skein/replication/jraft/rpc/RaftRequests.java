@@ -25,6 +25,7 @@ import com.google.protobuf.Message;
 import dev.skein.proto.replication.v1.HandOver;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.Suspicion;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.RaftPeers;
@@ -114,6 +115,7 @@ final class RaftRequests {
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> vote(link, frame, d)));
             case TIMEOUT_NOW ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> timeoutNow(link, frame, d)));
+            case SUSPICION -> threads.timer.execute(() -> run(link, frame, d -> suspicion(link, frame)));
             case READ_INDEX ->
                 step(frame, threads.controlLanes, group, () -> run(link, frame, d -> readIndex(link, frame, d)));
             case INSTALL_SNAPSHOT -> threads.install.execute(() -> run(link, frame, d -> install(link, frame, d)));
@@ -217,6 +219,15 @@ final class RaftRequests {
         if (known.isHeir()) {
             stand(node, leader, wish.getTerm());
         }
+        return null;
+    }
+
+    private @Nullable Message suspicion(InboundLink link, LinkFrame frame) throws Refused, IOException {
+        Suspicion report = Suspicion.parseFrom(frame.getBody());
+        options(node(frame, report.getVoter()))
+                .links()
+                .earlyElections()
+                .reported(frame.getGroup(), link.peer(), report);
         return null;
     }
 

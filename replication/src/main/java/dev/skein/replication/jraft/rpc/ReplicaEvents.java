@@ -8,7 +8,7 @@ import dev.skein.replication.jraft.sleep.FollowerSleep;
 import dev.skein.replication.jraft.sleep.LeaderSleep;
 
 /** Passes a replica's events to its links and its sleep. Any thread; never blocks. */
-record ReplicaEvents(RaftLinks links, FollowerSleep asFollower, LeaderSleep asLeader, LoopSteps steps)
+record ReplicaEvents(GroupNode node, RaftLinks links, FollowerSleep asFollower, LeaderSleep asLeader, LoopSteps steps)
         implements GroupNode.Listener, Replicator.ReplicatorStateListener {
 
     @Override
@@ -24,6 +24,7 @@ record ReplicaEvents(RaftLinks links, FollowerSleep asFollower, LeaderSleep asLe
     @Override
     public void stopped() {
         asFollower.wake();
+        links.earlyElections().remove(node);
     }
 
     @Override

@@ -3,11 +3,13 @@ package dev.skein.replication.jraft.stream;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
+import dev.skein.proto.replication.v1.Beat;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.LinkHello;
@@ -18,6 +20,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +44,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private volatile boolean closed;
     private volatile @Nullable PeerId peer;
     private volatile @Nullable LinkWriter writer;
+    private volatile @Nullable FailureDetector detector;
     private volatile LinkMetrics.@Nullable Peer metrics;
 
     public InboundLink(
@@ -54,7 +58,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         this.links = links;
         this.eventLoop = setup.environment().eventLoop().get();
         responses.setOnReadyHandler(this::ready);
-        responses.setOnCancelHandler(this::closed);
+        responses.setOnCancelHandler(this::endedByPeer);
     }
 
     private void ready() {
@@ -77,6 +81,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         if (peer == null ? !greet(message.getHello()) : closeIfFenced(peer())) {
             return;
         }
+        detector().received(setup.time().nanoTime());
         setup.answerTimes().told(RaftPeers.node(peer()), message.getAnswerMillis());
         metrics().received(message.getFramesCount(), message.getSerializedSize());
         message.getFramesList().forEach(frame -> handle(frame.getAfterFragments() ? joined(frame) : frame));
@@ -124,7 +129,8 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         metrics = setup.metrics().peer(node);
         eventLoop = setup.environment().eventLoop().get();
         peer = greeted;
-        if (!links.replace(node, this)) {
+        detector = links.replace(node, this);
+        if (detector == null) {
             close(Status.RESOURCE_EXHAUSTED.withDescription("too many links"));
             return false;
         }
@@ -155,11 +161,21 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     }
 
     private void beat(LinkFrame frame) {
+        detector().beat(setup.time().nanoTime(), promisedNanos(frame));
         boolean fit = setup.disk().takesRequests();
         if (fit) {
             beats.record(System.nanoTime());
         }
         reply(frame, RaftResponses.error(fit ? RaftError.SUCCESS : RaftError.EBUSY, ""));
+    }
+
+    private static long promisedNanos(LinkFrame beat) {
+        try {
+            return TimeUnit.MILLISECONDS.toNanos(
+                    Integer.toUnsignedLong(Beat.parseFrom(beat.getBody()).getNextMillis()));
+        } catch (InvalidProtocolBufferException promisesNothing) {
+            return 0;
+        }
     }
 
     /** Registers the sleep before its handler runs, so that a WAKE cannot overtake it. */
@@ -233,6 +249,10 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         return Objects.requireNonNull(metrics, "known after the hello");
     }
 
+    private FailureDetector detector() {
+        return Objects.requireNonNull(detector, "known after the hello");
+    }
+
     private void broken(Throwable cause) {
         close(Status.fromThrowable(cause));
     }
@@ -259,6 +279,14 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         }
     }
 
+    private void endedByPeer() {
+        FailureDetector ofPeer = detector;
+        if (ofPeer != null) {
+            links.broke(this, ofPeer);
+        }
+        closed();
+    }
+
     private void closed() {
         closed = true;
         links.remove(this);
@@ -267,7 +295,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
 
     @Override
     public void onError(Throwable cause) {
-        closed();
+        endedByPeer();
     }
 
     @Override

@@ -5,35 +5,52 @@ import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The links from other nodes; a node's new link replaces its old one. Safe for any thread. */
 public final class InboundLinks {
 
     private final Map<NodeId, InboundLink> links = new HashMap<>();
-    private final Consumer<NodeId> onLinked;
+    private final Function<NodeId, FailureDetector> onLinked;
+    private final Runnable onBroken;
 
     /**
-     * @param onLinked told of each new link; must not wait
+     * @param onLinked told of each new link, and returns the detector of its node; must not wait
+     * @param onBroken runs when a peer or the network has ended a link; must not wait
      */
-    public InboundLinks(Consumer<NodeId> onLinked) {
+    public InboundLinks(Function<NodeId, FailureDetector> onLinked, Runnable onBroken) {
         this.onLinked = onLinked;
+        this.onBroken = onBroken;
     }
 
-    /** False when there are too many. */
-    boolean replace(NodeId node, InboundLink link) {
+    /** Returns the node's detector; null when there are too many links. */
+    @Nullable
+    FailureDetector replace(NodeId node, InboundLink link) {
         InboundLink old;
         synchronized (links) {
             if (links.size() >= LinkLimits.INBOUND_LINKS_MAX && !links.containsKey(node)) {
-                return false;
+                return null;
             }
             old = links.put(node, link);
         }
         if (old != null) {
             old.close(Status.ABORTED.withDescription("replaced by a newer link"));
         }
-        onLinked.accept(node);
-        return true;
+        FailureDetector detector = onLinked.apply(node);
+        detector.inboundOpened();
+        return detector;
+    }
+
+    /** A link that a newer one has replaced says nothing about its node. */
+    void broke(InboundLink link, FailureDetector detector) {
+        synchronized (links) {
+            if (!links.containsValue(link)) {
+                return;
+            }
+            detector.inboundBroke();
+        }
+        onBroken.run();
     }
 
     void remove(InboundLink link) {

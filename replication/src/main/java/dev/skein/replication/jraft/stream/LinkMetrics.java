@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.stream;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
@@ -10,14 +11,21 @@ import java.util.function.LongSupplier;
 public final class LinkMetrics {
 
     private final MetricRegistry registry;
+    private final Counter earlyElections;
 
     public LinkMetrics(MetricRegistry registry) {
         this.registry = registry;
+        this.earlyElections = registry.counter("link.earlyElections");
     }
 
     /** How long other nodes take to answer what needs no disk: {@code link.answerMillis}. */
     public void answerMillis(LongSupplier millis) {
         registry.gauge("link.answerMillis", () -> (Gauge<Long>) millis::getAsLong);
+    }
+
+    /** Counts an election that this node has started on a majority's suspicion: {@code link.earlyElections}. */
+    public void earlyElection() {
+        earlyElections.inc();
     }
 
     /** Removes the metrics of a node that has left. */

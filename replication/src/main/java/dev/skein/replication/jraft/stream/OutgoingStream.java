@@ -195,6 +195,15 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         return sleep;
     }
 
+    /** Sends beats at least this often during the next election timeout, so that the peer notices a failure early. */
+    public void beatEvery(int intervalMillis, int electionTimeoutMillis) {
+        if (peerSleeps) {
+            beatSender.sendEvery(
+                    TimeUnit.MILLISECONDS.toNanos(intervalMillis),
+                    TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis));
+        }
+    }
+
     /** Both ends must agree on who sleeps, so these frames are never dropped from a stream that goes on. */
     private void sendOrEnd(LinkFrame frame) {
         LinkWriter current = writer;

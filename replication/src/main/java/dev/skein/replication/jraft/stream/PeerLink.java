@@ -34,7 +34,9 @@ public final class PeerLink implements OutgoingStream.Owner {
     private final LinkSetup setup;
     private final LinkMetrics.Peer metrics;
     private final BiConsumer<NodeId, Integer> onUp;
+    private final Runnable onDown;
     private final Backoff backoff;
+    private final FailureDetector detector;
     private final Hearing hearing;
 
     /** Thrown many times a second by groups that try again, so it has no stack. */
@@ -55,10 +57,11 @@ public final class PeerLink implements OutgoingStream.Owner {
     /** Owned by the timer. */
     private OptionalLong roundTripNanos = OptionalLong.empty();
 
-    public PeerLink(NodeId peer, LinkSetup setup, BiConsumer<NodeId, Integer> onUp) {
+    public PeerLink(NodeId peer, LinkSetup setup, BiConsumer<NodeId, Integer> onUp, Runnable onDown) {
         this.peer = peer;
         this.setup = setup;
         this.onUp = onUp;
+        this.onDown = onDown;
         this.metrics = setup.metrics().peer(peer);
         this.down = new RemotingException("link to " + peer + " is down", null, false, false);
         this.backoff = Backoff.withEqualJitter(
@@ -68,6 +71,7 @@ public final class PeerLink implements OutgoingStream.Owner {
         this.wantedNanos = setup.time().nanoTime();
         this.tickedNanos = wantedNanos;
         this.hearing = new Hearing(wantedNanos);
+        this.detector = new FailureDetector(wantedNanos);
         metrics.gauges(() -> isUp() ? 1 : 0, this::queuedBytes);
     }
 
@@ -104,6 +108,10 @@ public final class PeerLink implements OutgoingStream.Owner {
 
     public Hearing hearing() {
         return hearing;
+    }
+
+    public FailureDetector detector() {
+        return detector;
     }
 
     /** Whether some group has asked for the link lately. */
@@ -172,6 +180,7 @@ public final class PeerLink implements OutgoingStream.Owner {
     public void tick(long nowNanos, boolean stalled) {
         if (stalled) {
             hearing.stalled(tickedNanos, nowNanos);
+            detector.received(nowNanos);
         }
         tickedNanos = nowNanos;
         OutgoingStream stream = up != null ? up : connecting;
@@ -249,6 +258,7 @@ public final class PeerLink implements OutgoingStream.Owner {
             connecting = null;
             processId = hello.getProcessId();
             up = stream;
+            detector.outbound(true);
             reported = false;
             backoff.reset();
         }
@@ -267,11 +277,13 @@ public final class PeerLink implements OutgoingStream.Owner {
             report = !reported;
             reported = true;
             up = null;
+            detector.outbound(false);
             connecting = null;
             pause = pause();
         }
         if (report) {
             log.info("link to {} is down: {}", peer, cause.getMessage());
+            onDown.run();
         }
         if (pause >= 0) {
             submit(pause);
@@ -286,6 +298,7 @@ public final class PeerLink implements OutgoingStream.Owner {
     @Override
     public void received(long nowNanos) {
         hearing.received(nowNanos);
+        detector.received(nowNanos);
     }
 
     @Override

@@ -26,6 +26,7 @@ import dev.skein.replication.jraft.stream.LinkMetrics;
 import dev.skein.replication.jraft.stream.LinkSetup;
 import dev.skein.replication.jraft.stream.LinkThreads;
 import dev.skein.replication.jraft.stream.OutgoingStream;
+import dev.skein.replication.jraft.stream.PeerLink;
 import dev.skein.replication.jraft.stream.RaftResponses;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.nio.charset.StandardCharsets;
@@ -140,7 +141,12 @@ final class LinkFuzzTest {
                 new LatencyWatch(DiskFitness.WELL, 0),
                 1);
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
-        return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));
+        return new InboundLink(
+                setup,
+                answers,
+                requests::dispatch,
+                new InboundLinks(
+                        node -> new PeerLink(node, setup, (peer, storage) -> {}, () -> {}).detector(), () -> {}));
     }
 
     private static LinkHello hello() {

@@ -195,6 +195,11 @@ final class LinkedNodes implements AutoCloseable {
 
     /** Starts a replica of a group on every member, heartbeats every tenth of the election timeout. */
     LinkedNodes group(String group, int electionTimeoutMs, int heartbeatFactor, PeerId... absent) {
+        return group(group, LiveTiming.fixed(new RaftTiming(electionTimeoutMs, 200, 2)), heartbeatFactor, absent);
+    }
+
+    /** The same with a timing whose election timeout may have grown since the start. */
+    LinkedNodes group(String group, LiveTiming timing, int heartbeatFactor, PeerId... absent) {
         Configuration conf = new Configuration();
         members.forEach(m -> conf.addPeer(m.peer()));
         List.of(absent).forEach(conf::addPeer);
@@ -211,12 +216,11 @@ final class LinkedNodes implements AutoCloseable {
                         snapshots.resolve(group + "-" + member.id).toString());
                 options.setSnapshotIntervalSecs(0);
             }
-            options.setElectionTimeoutMs(electionTimeoutMs);
+            options.setElectionTimeoutMs(timing.atStart().electionTimeoutMillis());
             options.setRaftOptions(raftOptions(heartbeatFactor));
             options.setRpcProcessorThreadPoolSize(3);
             options.setRpcDefaultTimeout(2_000);
             GroupNode node = new GroupNode(group, member.peer(), LogId::new, LogId::new, () -> true);
-            LiveTiming timing = LiveTiming.fixed(new RaftTiming(electionTimeoutMs, 200, 2));
             member.replicas.put(group, node);
             member.machines.put(group, machine);
             if (!options.start(node, timing, () -> onlyVoter == null || onlyVoter == member)) {

@@ -1,0 +1,174 @@
+package dev.skein.replication.jraft.rpc;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import dev.skein.core.NodeId;
+import dev.skein.proto.replication.v1.LinkFrame;
+import dev.skein.proto.replication.v1.Suspicion;
+import dev.skein.replication.LiveTiming;
+import dev.skein.replication.jraft.AnswerTimes;
+import dev.skein.replication.jraft.RaftPeers;
+import dev.skein.replication.jraft.patch.GroupNode;
+import dev.skein.replication.jraft.patch.GroupNode.Following;
+import dev.skein.replication.jraft.stream.FailureDetector;
+import dev.skein.replication.jraft.stream.LinkSetup;
+import dev.skein.replication.jraft.stream.PeerLink;
+import dev.skein.replication.jraft.stream.RaftMessage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Starts elections before the election timeout when a majority of voters suspects the leader's node.
+ *
+ * <p>A voter whose {@link FailureDetector} suspects its leader reports that to the other voters. The reports replace the
+ * pre-vote, and the {@linkplain Witnesses successor} stands at once. One witness never suffices. This changes only when
+ * an election starts: the vote itself is Raft's, and the election timers keep running as the fallback.
+ *
+ * <p>Runs on the links' timer and never blocks.
+ */
+final class EarlyElections {
+    /** By then the election timers have fired, and a dead peer should not cost a look at every group. */
+    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** Has a replica stand for election, unless its term has changed by then. */
+    interface Candidacy {
+        void stand(NodeImpl node, PeerId leader, long term);
+    }
+
+    private static final class Replica {
+        final GroupNode node;
+        final LiveTiming timing;
+        final BooleanSupplier mayStand;
+        final Witnesses witnesses = new Witnesses();
+        long stoodInTerm = -1;
+
+        Replica(GroupNode node, LiveTiming timing, BooleanSupplier mayStand) {
+            this.node = node;
+            this.timing = timing;
+            this.mayStand = mayStand;
+        }
+    }
+
+    private final LinkSetup setup;
+    private final Map<NodeId, PeerLink> peers;
+    private final Candidacy candidacy;
+    private final Map<String, Replica> replicas = new ConcurrentHashMap<>();
+
+    /** The shortest grace period of any group so far. */
+    private final AtomicLong graceNanosMin = new AtomicLong(SILENCE_NANOS_MAX);
+
+    EarlyElections(LinkSetup setup, Map<NodeId, PeerLink> peers, Candidacy candidacy) {
+        this.setup = setup;
+        this.peers = peers;
+        this.candidacy = candidacy;
+    }
+
+    /** Adds a replica that has started, from any thread. */
+    void add(GroupNode node, LiveTiming timing, BooleanSupplier mayStand) {
+        graceNanosMin.accumulateAndGet(timing.graceNanos(), Math::min);
+        replicas.put(node.getGroupId(), new Replica(node, timing, mayStand));
+    }
+
+    /** Removes a replica that has stopped, from any thread. */
+    void remove(GroupNode node) {
+        replicas.computeIfPresent(node.getGroupId(), (group, replica) -> replica.node == node ? null : replica);
+    }
+
+    /** Reports each suspected leader. Returns the time until the next peer may become suspect. */
+    long check() {
+        long now = setup.time().nanoTime();
+        boolean anySuspect = false;
+        long nextNanos = Long.MAX_VALUE;
+        for (PeerLink link : peers.values()) {
+            long untilNanos = link.detector().untilSuspectNanos(now, graceNanosMin.get());
+            anySuspect |= untilNanos == 0 && link.detector().silentNanos(now) < SILENCE_NANOS_MAX;
+            nextNanos = untilNanos == 0 ? nextNanos : Math.min(nextNanos, untilNanos);
+        }
+        if (anySuspect) {
+            replicas.values().forEach(replica -> suspecting(replica, now).ifPresent(own -> {
+                report(replica, own);
+                standIfSuccessor(replica, own, now);
+            }));
+        }
+        return nextNanos;
+    }
+
+    /** Takes another voter's report. */
+    void reported(String group, PeerId witness, Suspicion report) {
+        Replica replica = replicas.get(group);
+        if (replica != null) {
+            long now = setup.time().nanoTime();
+            LogId last = new LogId(report.getLastIndex(), report.getLastTerm());
+            replica.witnesses.add(witness, report.getTerm(), last, now);
+            suspecting(replica, now).ifPresent(own -> standIfSuccessor(replica, own, now));
+        }
+    }
+
+    private Optional<Following> suspecting(Replica replica, long now) {
+        return replica.node.following(leader -> isSuspect(leader, replica, now) && replica.mayStand.getAsBoolean());
+    }
+
+    private boolean isSuspect(PeerId voter, Replica replica, long now) {
+        PeerLink link = voter.isEmpty() ? null : peers.get(RaftPeers.node(voter));
+        return link != null && link.detector().untilSuspectNanos(now, graceNanos(replica)) == 0;
+    }
+
+    /** During an overload, silence says nothing until the longest election timeout. */
+    private long graceNanos(Replica replica) {
+        return setup.answerTimes().isOverloaded()
+                ? Math.max(replica.timing.graceNanos(), TimeUnit.MILLISECONDS.toNanos(AnswerTimes.TIMEOUT_MILLIS_MAX))
+                : replica.timing.graceNanos();
+    }
+
+    private void report(Replica replica, Following own) {
+        for (PeerId voter : own.voters()) {
+            PeerLink link = peers.get(RaftPeers.node(voter));
+            if (link != null && !voter.equals(own.leader())) {
+                Suspicion report = Suspicion.newBuilder()
+                        .setVoter(voter.toString())
+                        .setTerm(own.term())
+                        .setLastIndex(own.last().getIndex())
+                        .setLastTerm(own.last().getTerm())
+                        .build();
+                link.tell(new RaftMessage(LinkFrame.Kind.SUSPICION, replica.node.getGroupId(), report.toByteString())
+                        .frame(0));
+            }
+        }
+    }
+
+    private void standIfSuccessor(Replica replica, Following own, long now) {
+        PeerId self = replica.node.getNodeId().getPeerId();
+        replica.witnesses.add(self, own.term(), own.last(), now);
+        Optional<PeerId> successor = replica.witnesses.successor(
+                byPreference(own.voters(), replica.timing.now().voters()),
+                own.term(),
+                voter -> voter.equals(own.leader()) || isAbsent(voter, replica, now),
+                now);
+        if (successor.equals(Optional.of(self)) && replica.stoodInTerm != own.term()) {
+            replica.stoodInTerm = own.term();
+            setup.metrics().earlyElection();
+            candidacy.stand(replica.node, own.leader(), own.term());
+        }
+    }
+
+    /** A voter that was lost together with the leader has promised no beats, unless it led another group. */
+    private boolean isAbsent(PeerId voter, Replica replica, long now) {
+        PeerLink link = peers.get(RaftPeers.node(voter));
+        return link == null || !link.isUp() || link.detector().silentNanos(now) > replica.timing.graceNanos();
+    }
+
+    private static List<PeerId> byPreference(List<PeerId> voters, List<NodeId> order) {
+        Comparator<PeerId> byRank = Comparator.comparingInt(voter -> {
+            int rank = order.indexOf(RaftPeers.node(voter));
+            return rank < 0 ? order.size() : rank;
+        });
+        return voters.stream().sorted(byRank.thenComparing(PeerId::toString)).toList();
+    }
+}
