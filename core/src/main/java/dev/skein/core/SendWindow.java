@@ -5,13 +5,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the data in flight on a stream between nodes to what the link carries in one round trip plus {@link
+ * Limits the data in flight on a gRPC stream to what the link carries in one round trip plus {@link
  * #QUEUE_NANOS}. Without this limit, heartbeats and votes would wait behind socket and router buffers, which hold
  * seconds of data on a slow link.
  *
  * <p>The writer follows each quarter of the window with a probe, which the peer answers at once. The response
  * acknowledges everything before the probe, and the bytes ahead of it divided by its round trip are the link's rate.
- * Thread-safe.
+ *
+ * <p>A longer route looks like a queue, and would keep the window small. So when the first probe of a burst is late,
+ * the writer lets the link run empty and measures the round trip again, as TCP's BBR does. Thread-safe.
  */
 public final class SendWindow {
 
@@ -32,12 +34,16 @@ public final class SendWindow {
     /** A window that has needed no probe for this long is larger than the traffic, and the link may have slowed. */
     static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Emptying the link leaves it idle for a round trip, so it happens at most this often. */
+    private static final long DRAIN_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /**
      * @param through the bytes sent before it since the stream began
      * @param bytesAhead those of them that were probably still on the link
      * @param firstCall the first call with bytes between the previous probe and this one
+     * @param alone no other probe was unanswered
      */
-    private record Probe(long sentNanos, long through, long bytesAhead, long firstCall) {}
+    private record Probe(long sentNanos, long through, long bytesAhead, long firstCall, boolean alone) {}
 
     private final ArrayDeque<Probe> probes = new ArrayDeque<>();
     private int bytes = BYTES_AT_START;
@@ -47,11 +53,16 @@ public final class SendWindow {
     private long firstCall;
     private long baseNanos = Long.MAX_VALUE;
     private long sizedNanos;
+    private boolean draining;
+    private OptionalLong drainedNanos = OptionalLong.empty();
 
     /** The bytes that the next message may carry; 0 while the window is full. */
     public synchronized int room(long nowNanos) {
         if (bytes > BYTES_AT_START && probes.isEmpty() && nowNanos - sizedNanos >= UNUSED_NANOS) {
             shrinkToTraffic(nowNanos);
+        }
+        if (draining) {
+            return probes.isEmpty() ? ROOM_BYTES_MIN : 0;
         }
         long free = bytes - (sent - acknowledged);
         return free < ROOM_BYTES_MIN ? 0 : (int) Math.min(free, bytes / PROBES_PER_WINDOW);
@@ -77,12 +88,16 @@ public final class SendWindow {
             firstCall = call;
         }
         sent += messageBytes;
-        if (sent - probed < bytes / PROBES_PER_WINDOW) {
+        // The end of a full window would otherwise stay unacknowledged for another round trip.
+        boolean fills = sent > probed && bytes - (sent - acknowledged) < ROOM_BYTES_MIN;
+        if (draining && probes.isEmpty()) {
+            draining = false;
+        } else if (!fills && sent - probed < bytes / PROBES_PER_WINDOW) {
             return false;
         }
         // Earlier messages that left without a probe between them may have arrived long ago.
         long ahead = probes.isEmpty() ? messageBytes : sent - acknowledged;
-        probes.add(new Probe(nowNanos, sent, ahead, firstCall));
+        probes.add(new Probe(nowNanos, sent, ahead, firstCall, probes.isEmpty()));
         probed = sent;
         return true;
     }
@@ -96,12 +111,22 @@ public final class SendWindow {
         acknowledged = probe.through;
         sizedNanos = nowNanos;
         resize(probe.bytesAhead, Math.max(1, nowNanos - probe.sentNanos));
+        drainIfLate(probe, nowNanos);
         return OptionalLong.of(probe.firstCall);
+    }
+
+    private void drainIfLate(Probe probe, long nowNanos) {
+        if (probe.alone
+                && nowNanos - probe.sentNanos > baseNanos + QUEUE_NANOS / 2
+                && (drainedNanos.isEmpty() || nowNanos - drainedNanos.getAsLong() >= DRAIN_PERIOD_NANOS)) {
+            draining = true;
+            drainedNanos = OptionalLong.of(nowNanos);
+        }
     }
 
     private void resize(long bytesAhead, long roundTripNanos) {
         // A delay behind the smallest window has another cause, such as a busy peer or a longer route.
-        baseNanos = bytesAhead <= BYTES_MIN ? roundTripNanos : Math.min(baseNanos, roundTripNanos);
+        baseNanos = bytesAhead <= BYTES_MIN + ROOM_BYTES_MIN ? roundTripNanos : Math.min(baseNanos, roundTripNanos);
         long targetNanos = baseNanos + QUEUE_NANOS;
         double fitting = (double) bytesAhead * targetNanos / roundTripNanos;
         // A quick probe behind few bytes is no reason to shrink, and one pause must not close the window.

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A writer with an endless backlog on a simulated link, which queues without limit. */
 class SendWindowTest {
@@ -51,6 +52,19 @@ class SendWindowTest {
         Run steady = run(2_000_000, 600, 10_000);
 
         assertTrue(steady.utilization > 0.9, steady::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {315, 325, 335, 600})
+    void aBurstFillsALinkWhoseRouteHasJustBecomeLonger(int roundTripMillis) {
+        window.send(SendWindow.BYTES_MIN, 1, now);
+        now += 75 * MILLIS;
+        window.acknowledge(now);
+        run(1_000_000, roundTripMillis, 20L * roundTripMillis);
+
+        Run steady = run(1_000_000, roundTripMillis, 3_000);
+
+        assertTrue(steady.utilization > 0.8, steady::toString);
     }
 
     @Test
