@@ -12,6 +12,15 @@ import java.util.function.Supplier;
  */
 public record LiveTiming(RaftTiming atStart, Supplier<ElectionTiming> source) {
 
+    /** The election timeout between voters that are close to each other. */
+    private static final int NEAR_TIMEOUT_MILLIS = 500;
+
+    /** The longest timeout of a preset. An operator who sets more wants pauses to be tolerated. */
+    private static final int PRESET_TIMEOUT_MILLIS_MAX = 650;
+
+    /** Covers one retransmitted TCP segment. */
+    private static final int DISTANT_GRACE_MILLIS = 250;
+
     /** A timing that never changes. */
     public static LiveTiming fixed(RaftTiming timing) {
         ElectionTiming elections = timing.elections();
@@ -31,14 +40,16 @@ public record LiveTiming(RaftTiming atStart, Supplier<ElectionTiming> source) {
                         present.voters());
     }
 
-    /** Whether the round trips between the voters have lengthened the election timeout. */
+    /** Whether the voters' distance, measured or named by a preset, has lengthened the election timeout. */
     public boolean isDistant() {
-        return source.get().timeoutMillis() > atStart.electionTimeoutMillis();
+        return atStart.electionTimeoutMillis() <= PRESET_TIMEOUT_MILLIS_MAX
+                && now().timeoutMillis() > NEAR_TIMEOUT_MILLIS;
     }
 
-    /** How late a heartbeat may be with the shortest election timeout. */
+    /** How late a heartbeat may be. Distance delays all heartbeats alike, so it adds nothing. */
     public long graceNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(atStart.electionTimeoutMillis() - atStart.heartbeatMillis());
+        return TimeUnit.MILLISECONDS.toNanos(
+                isDistant() ? DISTANT_GRACE_MILLIS : atStart.electionTimeoutMillis() - atStart.heartbeatMillis());
     }
 
     /** The delay that JRaft would have drawn for a timer if it had started with {@code present}. */

@@ -94,7 +94,7 @@ public final class LinkedNodeOptions extends NodeOptions {
         return Math.max(super.getElectionTimeoutMs() / getRaftOptions().getElectionHeartbeatFactor(), 10);
     }
 
-    /** Whether the voters are so far apart that the election timeout is longer than was configured. */
+    /** Whether the voters are so far apart that the election timeout is longer than within a region. */
     boolean isDistant() {
         LiveTiming live = timing;
         return live != null && live.isDistant();

@@ -13,6 +13,9 @@ public final class FailureDetector {
 
     private static final int LATENESS_FACTOR = 2;
 
+    /** A beat that is this late has waited for the end of an outage, and says nothing about the link's jitter. */
+    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private volatile long receivedNanos;
 
     // Guarded by the monitor.
@@ -40,7 +43,7 @@ public final class FailureDetector {
             latenessNanos = 0;
             periodStartNanos = nowNanos;
         }
-        if (promisedNanos > 0) {
+        if (promisedNanos > 0 && nowNanos - beatNanos - promisedNanos < OUTAGE_NANOS) {
             latenessNanos = Math.max(latenessNanos, nowNanos - beatNanos - promisedNanos);
         }
         beatNanos = nowNanos;

@@ -56,6 +56,14 @@ class FailureDetectorTest {
     }
 
     @Test
+    void neitherIsAnOutageThatTheStreamSurvives() {
+        beat(0, 100);
+        beat(5_000, 100);
+
+        assertEquals(350 * MILLIS, detector.untilSuspectNanos(5_000 * MILLIS, GRACE));
+    }
+
+    @Test
     void onlyTheLossOfBothStreamsMakesAPeerSuspect() {
         detector.outbound(true);
         detector.inboundBroke();
