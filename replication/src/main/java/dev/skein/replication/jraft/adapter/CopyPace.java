@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  */
 final class CopyPace implements SnapshotThrottle {
 
-    /** What any way must bear. */
-    static final int PIECE_BYTES_MIN = 128 << 10;
+    /** Takes 650 ms at 100 kbit/s. */
+    static final int PIECE_BYTES_MIN = 8 << 10;
 
     /** As much as the largest append. */
     static final int PIECE_BYTES_MAX = 1 << 20;
@@ -66,7 +66,7 @@ final class CopyPace implements SnapshotThrottle {
         quickestNanos = Math.min(quickestNanos, tookNanos);
         long laterNanos = tookNanos - quickestNanos;
         if (laterNanos < HARDLY_LATER_NANOS && !shortPiece) {
-            pieceBytes = Math.min(PIECE_BYTES_MAX, pieceBytes * 2);
+            pieceBytes = Math.min(PIECE_BYTES_MAX, pieceBytes * (laterNanos < HARDLY_LATER_NANOS / 4 ? 4 : 2));
         } else if (laterNanos > MUCH_LATER_NANOS) {
             pieceBytes = Math.max(PIECE_BYTES_MIN, pieceBytes / 2);
         }

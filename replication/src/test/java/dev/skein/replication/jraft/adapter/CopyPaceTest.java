@@ -19,14 +19,20 @@ class CopyPaceTest {
         Copy copied = way.copy(16_000_000);
 
         assertEquals(CopyPace.PIECE_BYTES_MAX, copied.largest());
-        assertTrue(copied.pieces() <= 19, () -> "pieces: " + copied.pieces());
+        assertTrue(copied.pieces() <= 20, () -> "pieces: " + copied.pieces());
     }
 
     @Test
     void aNarrowWayNeverGetsMoreThanTheSmallestPiece() {
-        Way way = new Way(Duration.ofMillis(2), 250_000);
+        Way way = new Way(Duration.ofMillis(2), 12_500);
 
         assertEquals(CopyPace.PIECE_BYTES_MIN, way.copy(6_000_000).largest());
+    }
+
+    @Test
+    void aPieceOccupiesALinkOfTwoMegabitsForLessThanAHeartbeatInterval() {
+        assertEquals(
+                32 << 10, new Way(Duration.ofMillis(2), 250_000).copy(6_000_000).largest());
     }
 
     @Test
@@ -41,7 +47,7 @@ class CopyPaceTest {
         CopyPace pace = new CopyPace(() -> nanos);
         new Way(Duration.ofMillis(75), 100_000_000).copy(pace, 8_000_000);
 
-        Copy narrow = new Way(Duration.ofMillis(75), 250_000).copy(pace, 8_000_000);
+        Copy narrow = new Way(Duration.ofMillis(75), 12_500).copy(pace, 8_000_000);
 
         assertEquals(CopyPace.PIECE_BYTES_MIN, narrow.last());
     }
@@ -49,7 +55,7 @@ class CopyPaceTest {
     @Test
     void smallFilesDoNotMakeASlowLinkLookFast() {
         CopyPace pace = new CopyPace(() -> nanos);
-        Way slow = new Way(Duration.ofMillis(2), 250_000);
+        Way slow = new Way(Duration.ofMillis(2), 12_500);
         for (int file = 0; file < 5; file++) {
             slow.copy(pace, DESCRIPTION_BYTES);
         }
