@@ -31,6 +31,9 @@ final class LeaderChoice {
 
         /** Whether one node hears another; either may be this one. */
         boolean hears(NodeId node, NodeId other);
+
+        /** The nodes that this one has not reached for a while, although another one does. */
+        List<NodeId> stranded();
     }
 
     private final NodeId self;
@@ -54,9 +57,21 @@ final class LeaderChoice {
                 .sorted(Comparator.comparing(voter -> voter.equals(self) && sight.isSelfSlow()))
                 .toList();
         Optional<NodeId> trusted = best(all, draining, selfMayStay, sight::isTrusted);
-        return trusted.isEmpty() && mustLeave(voters, draining, selfMayStay)
+        return trusted.or(() -> mustLeave(voters, draining, selfMayStay)
                 ? best(all, draining, selfMayStay, sight::isFit)
-                : trusted;
+                : reachingStranded(all, draining));
+    }
+
+    /**
+     * Learners and nodes without a replica also need the leader, for their clients. A trusted voter reaches every node
+     * that this one does, so the move strands nobody, and leadership does not return while the partition lasts.
+     */
+    private Optional<NodeId> reachingStranded(List<NodeId> voters, Set<String> draining) {
+        return sight.stranded().stream()
+                .flatMap(node -> voters.stream()
+                        .filter(voter -> !voter.equals(self) && !draining.contains(voter.value()))
+                        .filter(voter -> sight.isTrusted(voter) && sight.hears(voter, node)))
+                .findFirst();
     }
 
     private Optional<NodeId> best(

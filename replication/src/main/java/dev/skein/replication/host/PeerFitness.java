@@ -17,11 +17,16 @@ final class PeerFitness implements LeaderChoice.Sight {
 
     private static final long UP_FOR_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A node that starts connects to its peers one after the other. */
+    private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final NodeId self;
     private final RaftLinks links;
     private final TimeSource time;
     private final Map<NodeId, Long> upSince = new HashMap<>();
     private final Map<NodeId, Probation> probations = new HashMap<>();
+    private final Map<NodeId, Long> strandedSince = new HashMap<>();
+    private List<NodeId> stranded = List.of();
 
     PeerFitness(NodeId self, RaftLinks links, TimeSource time) {
         this.self = self;
@@ -38,9 +43,28 @@ final class PeerFitness implements LeaderChoice.Sight {
         probations.keySet().retainAll(Set.copyOf(nodes));
         boolean hearsAny = nodes.stream().anyMatch(links::hears);
         nodes.forEach(node -> updateProbation(node, hearsAny));
+        updateStranded(nodes);
         return nodes.stream()
                 .map(node -> new State(isFit(node), isTrusted(node), canLead(node), links.unheardBy(node)))
                 .toList();
+    }
+
+    private void updateStranded(List<NodeId> nodes) {
+        long now = time.nanoTime();
+        List<NodeId> reached = nodes.stream().filter(links::hears).toList();
+        List<NodeId> missed = nodes.stream()
+                .filter(node -> !links.hears(node) && reached.stream().anyMatch(peer -> links.saysItHears(peer, node)))
+                .toList();
+        strandedSince.keySet().retainAll(missed);
+        missed.forEach(node -> strandedSince.putIfAbsent(node, now));
+        stranded = missed.stream()
+                .filter(node -> now - strandedSince.getOrDefault(node, now) >= STRANDED_NANOS)
+                .toList();
+    }
+
+    @Override
+    public List<NodeId> stranded() {
+        return stranded;
     }
 
     private void updateProbation(NodeId node, boolean hearsAny) {

@@ -373,6 +373,7 @@ final class ShardHost {
                         present,
                         fitness.observe(others),
                         fitness.isSelfSlow(),
+                        fitness.stranded(),
                         disk.report().condition()),
                 environment.clock().wallMillis());
         tickAll(due);

@@ -109,6 +109,16 @@ class LeaderChoiceTest {
         assertEquals(Optional.of("us-a"), wanted("eu-a", Set.of("eu-a"), true));
     }
 
+    @Test
+    void aLeaderThatCannotReachALearnerHandsOverToTheFirstTrustedVoterThatCan() {
+        cut("us-a", "learner");
+        assertEquals(Optional.of("eu-a"), wanted("us-a"));
+        cut("eu-a", "learner");
+        assertEquals(Optional.of("ap-a"), wanted("us-a"));
+        onProbation.add("ap-a");
+        assertEquals(Optional.empty(), wanted("us-a"));
+    }
+
     private void cut(String one, String other) {
         deaf.add(one + other);
         deaf.add(other + one);
@@ -137,6 +147,11 @@ class LeaderChoiceTest {
             @Override
             public boolean isTrusted(NodeId node) {
                 return isFit(node) && !onProbation.contains(node.value()) && !slow.contains(node.value());
+            }
+
+            @Override
+            public List<NodeId> stranded() {
+                return deaf.contains(self + "learner") ? List.of(new NodeId("learner")) : List.of();
             }
 
             @Override
