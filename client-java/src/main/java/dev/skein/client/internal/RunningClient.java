@@ -639,6 +639,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 .setClientId(clientId)
                 .setClusterId(attach.clusterId())
                 .setCountsBytes(true)
+                .setAnswersProbes(true)
                 .setNameLeaders(settings.publishToLeaders())
                 .build();
     }

@@ -17,6 +17,7 @@ abstract class ClientStream implements ClientSession {
     final Sessions.Parts parts;
     final Loop loop;
     final StreamTransport transport;
+    final SubscriptionFrames frames;
 
     /** Null: access isn't controlled. */
     final @Nullable Caller caller;
@@ -32,6 +33,7 @@ abstract class ClientStream implements ClientSession {
         parts = admission.parts();
         loop = admission.loop();
         transport = admission.transport();
+        frames = new SubscriptionFrames(this::send, parts.time());
         caller = admission.caller();
         openedNanos = parts.time().nanoTime();
         lastSentNanos = openedNanos;

@@ -73,7 +73,7 @@ final class Session extends ClientStream {
                 ? new UserPublisher(parts.publishing(), loop, caller.rights(), this::fail)
                 : null;
         subscriptions =
-                new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
+                new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, this::takesMessages));
         liveness = new ClientLiveness(transport::receivedBytes, openedNanos());
         heartbeatMillis = parts.heartbeats().opened();
     }
@@ -146,7 +146,10 @@ final class Session extends ClientStream {
             liveness.heard(now);
         }
         boolean ready = transport.isReady();
-        if (late || ready || !wantsToSend()) {
+        if (frames.tick(transport.receivedBytes())) {
+            ready();
+        }
+        if (late || takesMessages() || !wantsToSend()) {
             lastReadyNanos = now;
         }
         checkLiveness(now, ready);
@@ -230,7 +233,10 @@ final class Session extends ClientStream {
         } else {
             hello = greeting;
             if (!greeting.getCountsBytes()) {
-                subscriptions.useSmallFrames();
+                frames.useSmallFrames();
+            }
+            if (greeting.getAnswersProbes()) {
+                frames.useWindow();
             }
             send(ServerFrame.newBuilder().setWelcome(parts.welcome(caller, heartbeatMillis)));
         }
@@ -272,6 +278,13 @@ final class Session extends ClientStream {
     }
 
     private void ping(Ping ping) {
+        if (ping.getProbe()) {
+            if (frames.acknowledge()) {
+                lastReadyNanos = parts.time().nanoTime();
+                subscriptions.go();
+            }
+            return;
+        }
         if (ping.getReceiving()) {
             lastReadyNanos = parts.time().nanoTime();
         }
@@ -354,10 +367,14 @@ final class Session extends ClientStream {
     }
 
     void answer(ServerFrame.Builder frame) {
+        countAnswer();
+        send(frame);
+    }
+
+    private void countAnswer() {
         if (!transport.isReady()) {
             answersAhead++;
         }
-        send(frame);
     }
 
     @Override
@@ -366,11 +383,16 @@ final class Session extends ClientStream {
         if (error != null) {
             closed.setError(error);
         }
-        answer(ServerFrame.newBuilder().setSubscriptionClosed(closed));
+        countAnswer();
+        frames.send(ServerFrame.newBuilder().setSubscriptionClosed(closed));
+    }
+
+    private boolean takesMessages() {
+        return frames.isEmpty() && transport.isReady();
     }
 
     private boolean wantsToSend() {
-        return framesHeld > 0 || subscriptions.areHeldUp();
+        return framesHeld > 0 || !frames.isEmpty() || subscriptions.areHeldUp();
     }
 
     @Override

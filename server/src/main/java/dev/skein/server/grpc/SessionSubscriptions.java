@@ -16,7 +16,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelHooks;
-import dev.skein.server.grpc.wire.FrameBytes;
 import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.StartPace;
@@ -31,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** What a session's client follows. Owned by the session's loop. */
 final class SessionSubscriptions implements Outlet {
 
-    /** Crosses a link of 100 kbit/s within a heartbeat timeout. */
-    private static final int SMALL_FRAME_BYTES = 8 << 10;
-
     private final Sessions.Parts parts;
     private final ClientStream session;
 
@@ -45,8 +41,6 @@ final class SessionSubscriptions implements Outlet {
     private final Map<Integer, Subscription> open = new HashMap<>();
     /** Null unless the caller is a user. */
     private final @Nullable UserSubscriptions ofUser;
-
-    private boolean smallFrames;
 
     SessionSubscriptions(Sessions.Parts parts, ClientStream session, @Nullable Caller caller, Pump pump) {
         this.parts = parts;
@@ -68,11 +62,6 @@ final class SessionSubscriptions implements Outlet {
         if (ofUser != null) {
             ofUser.tick(parts.time().wallMillis());
         }
-    }
-
-    /** For a client that counts only complete frames as heartbeats. */
-    void useSmallFrames() {
-        smallFrames = true;
     }
 
     int count() {
@@ -216,7 +205,7 @@ final class SessionSubscriptions implements Outlet {
 
     @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
-        session.send(ServerFrame.newBuilder()
+        session.frames.send(ServerFrame.newBuilder()
                 .setSubscribed(Subscribed.newBuilder()
                         .setSubscriptionId(subscription.id())
                         .setPosition(position(epoch, serial))
@@ -225,26 +214,12 @@ final class SessionSubscriptions implements Outlet {
 
     @Override
     public void messages(Subscription subscription, long epoch, List<TailMessage> messages) {
-        for (int from = 0, to; from < messages.size(); from = to) {
-            to = smallFrames ? smallFrameEnd(messages, from) : messages.size();
-            session.send(FrameBytes.ofMessages(subscription.id(), epoch, messages.subList(from, to)));
-        }
-    }
-
-    private static int smallFrameEnd(List<TailMessage> messages, int from) {
-        int bytes = 0;
-        for (int to = from; to < messages.size(); to++) {
-            bytes += messages.get(to).encoded().size();
-            if (bytes > SMALL_FRAME_BYTES && to > from) {
-                return to;
-            }
-        }
-        return messages.size();
+        session.frames.send(subscription.id(), epoch, messages);
     }
 
     @Override
     public void caughtUp(Subscription subscription, long epoch, long serial) {
-        session.send(ServerFrame.newBuilder()
+        session.frames.send(ServerFrame.newBuilder()
                 .setCaughtUp(CaughtUp.newBuilder()
                         .setSubscriptionId(subscription.id())
                         .setPosition(position(epoch, serial))));
@@ -252,7 +227,7 @@ final class SessionSubscriptions implements Outlet {
 
     @Override
     public void gap(Subscription subscription, long epoch, long first, long last, GapCause cause) {
-        session.send(ServerFrame.newBuilder()
+        session.frames.send(ServerFrame.newBuilder()
                 .setGap(Gap.newBuilder()
                         .setSubscriptionId(subscription.id())
                         .setEpoch(epoch)
@@ -263,7 +238,7 @@ final class SessionSubscriptions implements Outlet {
 
     @Override
     public void continued(Subscription subscription, long epoch, long serial) {
-        session.send(ServerFrame.newBuilder()
+        session.frames.send(ServerFrame.newBuilder()
                 .setGap(Gap.newBuilder()
                         .setSubscriptionId(subscription.id())
                         .setEpoch(epoch)

@@ -3,6 +3,7 @@ package dev.skein.systemtests.cluster;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.client.HistoryQuery;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +106,31 @@ class BadNetworkSystemTest {
                             .size());
 
             assertEquals(sessions, phone.stats().sessions());
+        }
+    }
+
+    @Test
+    void aReceiptOvertakesABacklogAt100Kilobits() throws IOException {
+        try (SkeinClient writer = builder().build();
+                SkeinClient phone =
+                        builder().httpConnectProxy(cluster.clientProxy("us")).build()) {
+            for (int i = 0; i < 200; i++) {
+                writer.publish("overtaken", noise(4_000)).join();
+            }
+            phone.publish("overtaking", noise(1)).join();
+            try (WanRemote wan = cluster.wan()) {
+                wan.change(CLIENTS, new LinkChange(100, 0, 0, 12_500));
+            }
+            subscribe(phone, "overtaken");
+            eventually(PATIENCE, () -> assertTrue(serials.size() > 1));
+
+            phone.publish("overtaking", noise(1)).join();
+            assertTrue(serials.size() < 100, () -> serials.size() + " messages came first");
+
+            heal();
+            eventually(
+                    PATIENCE,
+                    () -> assertEquals(LongStream.rangeClosed(1, 200).boxed().toList(), serials));
         }
     }
 

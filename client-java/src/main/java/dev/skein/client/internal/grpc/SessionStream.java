@@ -8,6 +8,7 @@ import dev.skein.client.internal.core.SectionFrame;
 import dev.skein.client.internal.core.SessionLink;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Hello;
+import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One session stream over a connection of its own, so that giving up the stream gives up a stuck connection too. */
 public final class SessionStream implements SessionLink, ClientResponseObserver<FrameCodec.Outgoing, ServerFrame> {
+
+    private static final ClientFrame PROBE_RESPONSE =
+            ClientFrame.newBuilder().setPing(Ping.newBuilder().setProbe(true)).build();
 
     private final String endpoint;
     private final ManagedChannel channel;
@@ -104,7 +108,9 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
     @Override
     public void onNext(ServerFrame frame) {
         loop.execute(() -> {
-            if (!over) {
+            if (frame.getPong().getProbe()) {
+                send(PROBE_RESPONSE);
+            } else if (!over) {
                 events.frame(this, frame);
             }
         });
