@@ -17,7 +17,7 @@ export interface Route extends Candidate {
 }
 
 export interface ConnectionListener {
-  silent(connection: Connection): void;
+  suspect(connection: Connection): void;
   closed(connection: Connection, error: SkeinError): void;
 }
 
@@ -46,7 +46,7 @@ export class Connection {
       name: 'skein-js',
       timeout: TIMEOUT_MS,
     });
-    this.heartbeat = new Heartbeat(timing, () => this.#ping(), () => listener.silent(this));
+    this.heartbeat = new Heartbeat(timing, () => this.#ping(), () => listener.suspect(this));
     adapt(this.sdk, {
       greeted: ({ node, skein }) => {
         this.node = node;

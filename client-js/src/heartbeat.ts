@@ -16,9 +16,12 @@ export interface HeartbeatTiming {
 export class Heartbeat {
   /** A ping is overdue, and nothing else has arrived. */
   silent = false;
+  /** It is silent, or halfway there while a request waits. */
+  suspect = false;
   /** When it last became silent, by `performance.now()`. */
   silentSinceMs = 0;
   readonly #timer = new Timer();
+  readonly #earlyTimer = new Timer();
   /** The average of the longest pause during each ping: a round trip, or the time between two parts of a backlog. */
   #pauseMs = 0;
   #longestPauseMs = 0;
@@ -31,7 +34,7 @@ export class Heartbeat {
   constructor(
     private readonly timing: HeartbeatTiming,
     private readonly ping: () => Promise<void>,
-    private readonly onSilent: () => void,
+    private readonly onSuspect: () => void,
   ) {}
 
   /** Pings more often until a request has ended. */
@@ -68,6 +71,7 @@ export class Heartbeat {
   stop(): void {
     this.#stopped = true;
     this.#timer.clear();
+    this.#earlyTimer.clear();
   }
 
   async #send(): Promise<void> {
@@ -82,17 +86,28 @@ export class Heartbeat {
     await this.ping();
     this.#pauseMs += (this.#longestPauseMs - this.#pauseMs) / 4;
     this.#pinging = false;
-    this.silent = false;
+    this.silent = this.suspect = false;
     this.schedule();
   }
 
   #awaitResponse(): void {
-    this.silent = false;
+    this.silent = this.suspect = false;
     this.#waitingSinceMs = performance.now();
-    this.#timer.set(Math.max(this.timing.patienceMs(), 4 * this.#pauseMs), () => {
+    const patienceMs = this.timing.patienceMs();
+    this.#timer.set(Math.max(patienceMs, 4 * this.#pauseMs), () => {
       this.silent = true;
       this.silentSinceMs = performance.now();
-      this.onSilent();
+      this.#suspect();
     });
+    this.#earlyTimer.set(Math.max(patienceMs / 2, 4 * this.#pauseMs), () => {
+      if (this.#pinging && this.#unanswered > 0) {
+        this.#suspect();
+      }
+    });
+  }
+
+  #suspect(): void {
+    this.suspect = true;
+    this.onSuspect();
   }
 }

@@ -80,8 +80,8 @@ export class Router implements ConnectionListener, PageListener {
     this.#retry.set(0, () => void this.#reconnect());
   }
 
-  /** The connection stays in use unless another one opens first. */
-  silent(connection: Connection): void {
+  /** The connection stays in use until it is silent and another one is open. */
+  suspect(connection: Connection): void {
     this.#regions.failed(connection.route.url);
     void this.#reconnect();
   }
@@ -136,7 +136,7 @@ export class Router implements ConnectionListener, PageListener {
   }
 
   #isServed(): boolean {
-    return this.connection !== undefined && !this.connection.heartbeat.silent;
+    return this.connection !== undefined && !this.connection.heartbeat.suspect;
   }
 
   async #reconnect(): Promise<void> {
@@ -229,6 +229,9 @@ export class Router implements ConnectionListener, PageListener {
    */
   #mayRecover(standby: Connection): boolean {
     const { node, heartbeat } = this.connection ?? {};
+    if (heartbeat?.suspect && !heartbeat.silent) {
+      return true;
+    }
     const isSameNode = node !== undefined && node === standby.node;
     const isSameNetwork = Date.now() - this.#onlineMs > SAME_NODE_SILENCE_MS;
     const silenceMs = heartbeat?.silent ? performance.now() - heartbeat.silentSinceMs : Infinity;

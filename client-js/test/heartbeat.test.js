@@ -22,6 +22,16 @@ test('silence is noticed sooner while a request is unanswered', ({ mock }) => {
   assert.equal(heartbeat.silent, true);
 });
 
+test('a waiting request makes a connection suspect before it is silent, and bytes undo that', ({ mock }) => {
+  const heartbeat = unanswered(mock);
+  heartbeat.watch(never());
+  [250, 300].forEach((ms) => mock.timers.tick(ms));
+  assert.deepEqual([heartbeat.suspect, heartbeat.silent], [true, false]);
+
+  heartbeat.received();
+  assert.equal(heartbeat.suspect, false);
+});
+
 test('a connection that delivers a backlog is not silent', ({ mock }) => {
   const heartbeat = unanswered(mock);
   mock.timers.tick(5_000);

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When the attached node's heartbeat is overdue, a standby stream to another node is opened. It takes over if the
  * heartbeat times out, so that detection and connecting overlap, and is closed if the attached node responds after all.
+ * Meanwhile it carries a {@link Hedge}.
  * Until a standby is welcomed, a silent stream is kept for up to 30 s. The client's own link is then probably at fault,
  * and leaving would gain nothing but make the client send its subscriptions and unanswered publishes again.
  */
@@ -293,6 +294,8 @@ public final class AttachMachine implements Dialer.Events {
         } else if (standby != null && standby.link == link) {
             if (frame.hasGoAway()) {
                 refuse(link, Reason.DRAINING, link.endpoint() + ": the node asked this client to use another one");
+            } else {
+                session.onStandby(frame);
             }
         } else if (pinged.containsKey(link)) {
             if (frame.hasGoAway()) {
@@ -340,6 +343,7 @@ public final class AttachMachine implements Dialer.Events {
         unheard = false;
         reattaching = false;
         standby = null;
+        session.endHedge();
         pinged.clear();
         List<SessionLink> open = new ArrayList<>(attempts.keySet());
         attempts.values().forEach(Timers.Timer::cancel);
@@ -394,6 +398,7 @@ public final class AttachMachine implements Dialer.Events {
         pinged.remove(link);
         if (standby != null && standby.link == link) {
             standby = null;
+            session.endHedge();
         }
         refusedThisRound |= !OUTAGE.contains(cause.reason());
         book.failed(link.endpoint());
@@ -486,6 +491,8 @@ public final class AttachMachine implements Dialer.Events {
             standby = new Attached(link, welcome, timers.nanoTime());
             if (awaitingStandby && attached != null) {
                 giveUp(attached.link);
+            } else {
+                session.hedge(link);
             }
         } else {
             attempts.remove(link).cancel();

@@ -4,6 +4,7 @@ import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.wire.ByteProgress;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -28,6 +29,7 @@ public final class Heartbeat {
     private static final Duration FIRST_WAIT_MAX = INTERVAL_DEFAULT.multipliedBy(FIRST_INTERVALS_MAX);
 
     private static final int TURNS_PER_INTERVAL = 2;
+    private static final int RESPONSE_TIMES_MAX = 3;
 
     /** Even a client that always has something to send pings this often, to report that it receives. */
     private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
@@ -54,6 +56,15 @@ public final class Heartbeat {
     private ByteProgress sinceFrame = new ByteProgress(() -> 0);
     private ByteProgress sincePing = sinceFrame;
     private Runnable progress = () -> {};
+    private BooleanSupplier hurried = () -> false;
+
+    /** Whether nothing has arrived since the ping at {@code awaitedNanos}. */
+    private boolean awaitsResponse;
+
+    private long awaitedNanos;
+
+    /** The longest recent time from a ping to the next response. */
+    private long responseNanos;
 
     public Heartbeat(Timers timers, Consumer<Ping> ping, Duration interval, Runnable overdue, Runnable silent) {
         this.timers = timers;
@@ -89,7 +100,17 @@ public final class Heartbeat {
         return this;
     }
 
+    /** While this holds, half an interval of silence causes a ping, and the stream is overdue once its pong is late. */
+    Heartbeat hurryingWhile(BooleanSupplier condition) {
+        hurried = condition;
+        return this;
+    }
+
     public void heard() {
+        if (awaitsResponse) {
+            awaitsResponse = false;
+            responseNanos = Math.max(timers.nanoTime() - awaitedNanos, responseNanos - responseNanos / 4);
+        }
         sinceFrame.reset();
         intervalsMax = INTERVALS_MAX;
         reportedOverdue = false;
@@ -131,8 +152,15 @@ public final class Heartbeat {
                 .setNonce(++nonce)
                 .setReceiving(sincePing.take())
                 .build());
+        awaitedNanos = awaitsResponse ? awaitedNanos : now;
+        awaitsResponse = true;
         pingedNanos = now;
         sentNanos = now;
+    }
+
+    private long untilPingNanos(long now, boolean hurries) {
+        long idleNanos = sentNanos + intervalNanos - now;
+        return hurries && !awaitsResponse ? Math.min(idleNanos, respondedNanos + turnNanos - now) : idleNanos;
     }
 
     private void turn() {
@@ -142,6 +170,7 @@ public final class Heartbeat {
             // This process stood still; what the server sent meanwhile may not have been read yet.
             heardNanos += late;
             respondedNanos += late;
+            awaitedNanos += late;
         }
         if (sinceFrame.take()) {
             heard();
@@ -152,12 +181,17 @@ public final class Heartbeat {
             silent.run();
             return;
         }
-        if (now - sentNanos >= intervalNanos || now - pingedNanos >= REPORT_NANOS) {
+        boolean hurries = intervalsMax == INTERVALS_MAX && hurried.getAsBoolean();
+        if (untilPingNanos(now, hurries) <= 0 || now - pingedNanos >= REPORT_NANOS) {
             ping(now);
         }
         long untilOverdueNanos = respondedNanos + (intervalsMax - 1) * intervalNanos - now;
+        if (hurries && awaitsResponse) {
+            long lateNanos = Math.max(turnNanos, RESPONSE_TIMES_MAX * responseNanos);
+            untilOverdueNanos = Math.min(untilOverdueNanos, awaitedNanos + lateNanos - now);
+        }
         long untilNextNanos = untilOverdueNanos > 0 ? untilOverdueNanos : leftNanos;
-        long untilPingNanos = sentNanos + intervalNanos - now;
+        long untilPingNanos = untilPingNanos(now, hurries);
         turn = timers.at(now + Math.min(Math.min(turnNanos, untilPingNanos), untilNextNanos), this::turn);
         if (untilOverdueNanos <= 0 && !reportedOverdue) {
             reportedOverdue = true;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,6 +52,7 @@ final class PublishDesk {
     private final ArrayDeque<PublishLane> ready = new ArrayDeque<>();
 
     private @Nullable Consumer<SectionFrame> session;
+    private @Nullable Hedge hedge;
     private Function<String, @Nullable Consumer<SectionFrame>> leaderSessions = leader -> null;
     private SessionLimits limits = SessionLimits.getDefaultInstance();
     private SectionSize sectionSize = SectionSize.within(limits);
@@ -154,6 +156,23 @@ final class PublishDesk {
                 .toList()
                 .forEach(id -> answered(
                         Receipts.newBuilder().setRequestId(id).setError(unknown).build()));
+    }
+
+    /** Whether publishes are unanswered, and few enough for a {@link Hedge}. */
+    boolean mayHedge() {
+        return !attempts.isEmpty() && bytesUnderWay <= Hedge.UNANSWERED_BYTES_MAX;
+    }
+
+    void hedge(Consumer<SectionFrame> standby) {
+        if (bytesUnderWay <= Hedge.UNANSWERED_BYTES_MAX) {
+            Hedge begun = new Hedge(standby);
+            hedge = begun;
+            new TreeMap<>(attempts).values().forEach(attempt -> begun.copy(attempt, timers.nanoTime()));
+        }
+    }
+
+    void endHedge() {
+        hedge = null;
     }
 
     void detached() {
@@ -316,6 +335,9 @@ final class PublishDesk {
         attempts.put(attempt.requestId, attempt);
         bytesUnderWay += attempt.bytes();
         to.accept(SectionFrame.of(attempt, attempt.serverTryMillis(timers.nanoTime())));
+        if (hedge != null) {
+            hedge.copy(attempt, attempt.sentNanos);
+        }
     }
 
     private void countResent(Attempt attempt) {

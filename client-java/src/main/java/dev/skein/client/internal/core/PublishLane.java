@@ -227,6 +227,10 @@ final class PublishLane {
         return open;
     }
 
+    boolean isRewinding() {
+        return rewinding;
+    }
+
     /** The session is gone: what was under way may have been taken; everything unanswered is sent again in the next one. */
     void sessionLost() {
         for (PendingPublish publish : numbered) {

@@ -30,7 +30,7 @@ public final class SessionMachine {
     /**
      * What the heartbeat of a stream reports.
      *
-     * @param overdue called one heartbeat interval before {@code silent}, unless something has arrived
+     * @param overdue called at least one heartbeat interval before {@code silent}, unless something has arrived
      * @param silent called when nothing has arrived for too long
      * @param progress called when bytes of an incomplete frame have arrived
      */
@@ -103,6 +103,22 @@ public final class SessionMachine {
         }
     }
 
+    /** Sends copies of the unanswered publishes through a standby, until {@link #endHedge}. */
+    void hedge(SessionLink standby) {
+        publishes.hedge(standby::send);
+    }
+
+    void endHedge() {
+        publishes.endHedge();
+    }
+
+    /** The refusal of a copy is ignored, because the original may still succeed. */
+    void onStandby(ServerFrame frame) {
+        if (frame.hasReceipts() && !frame.getReceipts().hasError()) {
+            publishes.answered(frame.getReceipts());
+        }
+    }
+
     void finishHandover() {
         if (handover != null) {
             Welcome welcome = handover.welcome;
@@ -120,7 +136,8 @@ public final class SessionMachine {
                         Heartbeat.interval(welcome.getHeartbeatMs()),
                         liveness.overdue,
                         liveness.silent)
-                .counting(stream::receivedBytes, liveness.progress);
+                .counting(stream::receivedBytes, liveness.progress)
+                .hurryingWhile(publishes::mayHedge);
     }
 
     private void startPublishing(Welcome welcome) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Message;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.PublishOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -14,12 +16,14 @@ import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.Messages;
 import dev.skein.proto.client.v1.NodeRoute;
 import dev.skein.proto.client.v1.Pong;
+import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.RegionHealth;
 import dev.skein.proto.client.v1.RegionRoute;
 import dev.skein.proto.client.v1.RouteTable;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Welcome;
 import dev.skein.wire.Errors;
+import dev.skein.wire.ReceiptRuns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -388,6 +392,55 @@ class AttachMachineTest implements AttachMachine.Observer {
         assertTrue(standby.closed);
         assertEquals(List.of("attached us:1"), seen);
         assertEquals(List.of("us:1", "us:2"), endpoints());
+    }
+
+    @Test
+    void anUnansweredPublishGetsItsReceiptThroughAStandbyWithoutADisconnect() {
+        PublishResult.Single result = publishAtHome();
+        clock.advance(Duration.ofMillis(750));
+        ScriptedLink standby = dialled.get(1);
+        welcome(standby, "us");
+        ReceiptRuns runs = new ReceiptRuns(1);
+        runs.add(7, 7, 5, false);
+        Receipts.Builder receipts = Receipts.newBuilder()
+                .setRequestId(standby.takePublishes().get(0).getRequestId())
+                .addAllRuns(runs.build());
+        machine.frame(standby, ServerFrame.newBuilder().setReceipts(receipts).build());
+        hold(Duration.ofSeconds(5));
+
+        assertEquals(7, result.getNow(null).serial());
+        assertEquals(List.of("attached us:1"), seen);
+        assertTrue(standby.closed);
+    }
+
+    @Test
+    void aNodeThatAnswersPingsDuringAnElectionNeedsNoStandby() {
+        PublishResult.Single result = publishAtHome();
+        for (int i = 0; i < 50; i++) {
+            long pings = last().pings();
+            clock.advance(Duration.ofMillis(100));
+            if (last().pings() > pings) {
+                machine.frame(last(), pong());
+            }
+        }
+
+        assertFalse(result.isDone());
+        assertEquals(List.of("us:1"), endpoints());
+    }
+
+    private PublishResult.Single publishAtHome() {
+        routes("us");
+        attachTo("us");
+        hold(Duration.ofMillis(200));
+        session.namespaceDescribed("default", 1);
+        PublishResult.Single result = new PublishResult.Single();
+        session.publish(new PendingPublish(
+                Channel.parse("room"),
+                EncodedMessages.of(OutgoingMessage.of("m")),
+                PublishOptions.defaults(),
+                clock.nanoTime() + Duration.ofSeconds(30).toNanos(),
+                result));
+        return result;
     }
 
     @Test
