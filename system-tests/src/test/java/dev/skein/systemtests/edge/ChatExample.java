@@ -69,7 +69,7 @@ final class ChatExample implements AutoCloseable {
     }
 
     /** @param proxy the only way to the gateways; started here */
-    void start(Path data, Optional<Nginx> proxy) throws Exception {
+    void start(Path data, Optional<Proxy> proxy) throws Exception {
         Path example = data.resolve("examples/chat");
         ClientJs.build(data.resolve("client-js"));
         ClientJs.install("examples/chat", FILES, example);
@@ -77,7 +77,8 @@ final class ChatExample implements AutoCloseable {
                 .matcher(Files.readString(example.resolve("node.yaml")))
                 .replaceAll(name -> variables.get(name.group(1)));
         if (proxy.isPresent()) {
-            settings = settings.replace("\nedge:\n", "\nedge:\n  advertised: " + proxy.get().url + "\n");
+            settings = settings.replace(
+                    "\nedge:\n", "\nedge:\n  advertised: " + proxy.get().url() + "\n");
         }
         cluster = LocalCluster.start(
                 ClusterPlan.of(REGIONS, 1, "close", 1)
@@ -100,11 +101,11 @@ final class ChatExample implements AutoCloseable {
         List<String> edges =
                 cluster.state().nodes().stream().map(each -> each.edge()).toList();
         if (proxy.isPresent()) {
-            proxy.get().start(data.resolve("nginx"), edges);
+            proxy.get().start(data.resolve("proxy"), edges);
         }
         startBackend(
                 example,
-                proxy.map(nginx -> nginx.url)
+                proxy.map(Proxy::url)
                         .orElse(edges.stream().map(edge -> "http://" + edge).collect(Collectors.joining(","))));
     }
 

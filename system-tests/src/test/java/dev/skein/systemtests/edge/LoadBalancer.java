@@ -1,5 +1,6 @@
 package dev.skein.systemtests.edge;
 
+import com.google.common.util.concurrent.RateLimiter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,12 +19,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * What stands between clients and nodes: a connection goes to the first node of the list that takes it. Can be cut, and counts what
  * goes to clients. A thread accepts, two carry each connection.
  */
-final class LoadBalancer implements AutoCloseable {
+final class LoadBalancer implements Proxy, AutoCloseable {
 
     private static final int CONNECT_MILLIS = 2_000;
+    private static final int PACKET_BYTES = 1_400;
 
     private final ServerSocket door;
-    private final List<String> nodes;
+    private volatile List<String> nodes;
+    private final RateLimiter up = RateLimiter.create(Double.POSITIVE_INFINITY);
+    private final RateLimiter down = RateLimiter.create(Double.POSITIVE_INFINITY);
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesToClients = new AtomicLong();
     private boolean isCut;
@@ -35,6 +40,22 @@ final class LoadBalancer implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + door.getLocalPort();
+    }
+
+    @Override
+    public String url() {
+        return "http://" + address();
+    }
+
+    @Override
+    public void start(Path directory, List<String> gateways) {
+        nodes = List.copyOf(gateways);
+    }
+
+    /** All connections share this rate in each direction. */
+    void narrow(int bytesPerSecond) {
+        up.setRate(bytesPerSecond);
+        down.setRate(bytesPerSecond);
     }
 
     long bytesToClients() {
@@ -75,8 +96,8 @@ final class LoadBalancer implements AutoCloseable {
             close(client);
             return;
         }
-        start("to-node", () -> carry(client, node, new AtomicLong()));
-        carry(node, client, bytesToClients);
+        start("to-node", () -> carry(client, node, new AtomicLong(), up));
+        carry(node, client, bytesToClients, down);
     }
 
     /** Null: none. */
@@ -106,12 +127,13 @@ final class LoadBalancer implements AutoCloseable {
         return true;
     }
 
-    private void carry(Socket from, Socket to, AtomicLong count) {
-        byte[] buffer = new byte[16 << 10];
+    private void carry(Socket from, Socket to, AtomicLong count, RateLimiter rate) {
+        byte[] buffer = new byte[PACKET_BYTES];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                rate.acquire(read);
                 out.write(buffer, 0, read);
                 count.addAndGet(read);
             }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An nginx on loopback that balances requests over gateways, adds a path prefix, and refuses WebSockets. */
-final class Nginx implements AutoCloseable {
+final class Nginx implements Proxy, AutoCloseable {
 
     private static final String CONFIGURATION =
             """
@@ -47,8 +47,6 @@ final class Nginx implements AutoCloseable {
     private final int port = Ports.free(1).get(0);
     private @Nullable Process process;
 
-    final String url = "http://127.0.0.1:" + port + "/realtime";
-
     private Nginx(Path program) throws IOException {
         this.program = program;
     }
@@ -63,7 +61,13 @@ final class Nginx implements AutoCloseable {
         return program.isPresent() ? Optional.of(new Nginx(program.get())) : Optional.empty();
     }
 
-    void start(Path directory, List<String> gateways) throws IOException {
+    @Override
+    public String url() {
+        return "http://127.0.0.1:" + port + "/realtime";
+    }
+
+    @Override
+    public void start(Path directory, List<String> gateways) throws IOException {
         String servers = gateways.stream().map(each -> "server " + each + ";").collect(Collectors.joining(" "));
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("nginx.conf"), CONFIGURATION.formatted(servers, port));
