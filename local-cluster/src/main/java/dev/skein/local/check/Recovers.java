@@ -6,6 +6,7 @@ import dev.skein.local.history.Publish;
 import dev.skein.local.history.Sighting;
 import dev.skein.local.history.Source;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -127,6 +128,20 @@ public final class Recovers {
                 .mapToLong(nanos -> longestPause(nanos, trouble).millis())
                 .max()
                 .orElse(0);
+    }
+
+    /** Describes each line's longest pause in a trouble, if it exceeds this length. */
+    public List<String> stalls(Trouble trouble, long millisMin) {
+        List<String> stalls = new ArrayList<>();
+        lines.forEach((line, nanos) -> {
+            Pause pause = longestPause(nanos, trouble);
+            if (pause.millis() > millisMin) {
+                stalls.add(Instant.ofEpochMilli(history.wallMillis(pause.beginNanos())) + ": no " + line.what() + " in "
+                        + line.region() + " on " + history.channelName(line.channel()) + " for " + pause.millis()
+                        + " ms");
+            }
+        });
+        return stalls.stream().sorted().toList();
     }
 
     /** The longest wait for a receipt or a delivery after the trouble's end, of those lines that have recovered. */

@@ -20,10 +20,12 @@ public final class Homes {
 
     private final Map<String, NamespacePlan> namespaces = new LinkedHashMap<>();
     private final List<String> others = new ArrayList<>();
+    private final String goal;
 
     public Homes(List<String> regions, int shards) {
         int elsewhere = regions.size() - 1;
-        int part = Math.max(1, shards / 2 / elsewhere);
+        int part = Math.max(1, shards / 2 / Math.max(1, elsewhere));
+        goal = elsewhere == 0 ? "ZONE" : "REGION";
         add("default", regions.get(0), shards - part * elsewhere, Map.of("presence", Map.of("enabled", true)));
         for (String region : regions.subList(1, regions.size())) {
             others.add("home-" + region);
@@ -43,7 +45,7 @@ public final class Homes {
     }
 
     private void add(String name, String home, int shards, Map<String, Object> more) {
-        namespaces.put(name, new NamespacePlan(name, shards, "REGION", home, more));
+        namespaces.put(name, new NamespacePlan(name, shards, goal, home, more));
     }
 
     public List<NamespacePlan> namespaces() {
@@ -56,6 +58,9 @@ public final class Homes {
 
     /** The channel of a chat room, by a hash of its name. */
     public String channelOf(String room) {
+        if (others.isEmpty()) {
+            return "default:" + room;
+        }
         int hash = Math.floorMod(room.hashCode() * 31, 2 * others.size());
         String namespace = hash < others.size() ? "default" : others.get(hash - others.size());
         return namespace + ":" + room;

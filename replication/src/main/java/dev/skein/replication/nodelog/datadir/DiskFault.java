@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Words: {@code stall} writes and syncs wait until the word is gone; {@code fail-sync} and {@code fail-write} they fail as a broken disk's do;
  * {@code no-space} writes fail as a full disk's do; {@code fail-read=FILE} that file of the log can't be read; {@code fail-snapshot} a state snapshot
- * can't be written; {@code free=BYTES} the disk says that it has so much room left.
+ * can't be written; {@code free=BYTES} the disk says that it has so much room left;
+ * {@code slow-sync=MILLIS} each sync takes that much longer.
  */
 public final class DiskFault {
 
     static final String PROPERTY = "skein.disk.faults";
     static final String FILE = "disk-fault";
 
+    private static final String SLOW_SYNC = "slow-sync=";
     private static final String FREE = "free=";
     private static final String FAIL_READ = "fail-read=";
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -65,8 +67,16 @@ public final class DiskFault {
 
     /** To be called before each sync. */
     void beforeSync() throws IOException {
-        if (control != null && awaitMoving().equals("fail-sync")) {
+        String word = awaitMoving();
+        if (word.equals("fail-sync")) {
             throw new IOException("Input/output error");
+        }
+        if (word.startsWith(SLOW_SYNC)) {
+            long untilNanos = System.nanoTime()
+                    + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(word.substring(SLOW_SYNC.length())));
+            while (untilNanos - System.nanoTime() > 0) {
+                LockSupport.parkNanos(LOOK_NANOS);
+            }
         }
     }
 

@@ -3,7 +3,6 @@ package dev.skein.systemtests.faults.inject;
 import dev.skein.systemtests.faults.environment.Fault;
 import dev.skein.systemtests.faults.environment.Ground;
 import dev.skein.systemtests.faults.environment.Workload;
-import dev.skein.systemtests.faults.plan.FaultKind;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Random;
@@ -12,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A bad link, and bursts of incompressible messages that each take seconds to cross a narrow one. */
+/** A bad link or disk, and bursts of incompressible messages that each take seconds to cross a narrow link. */
 final class BulkTraffic implements Fault {
 
     private static final long PERIOD_MILLIS = 15_000;
@@ -21,26 +20,26 @@ final class BulkTraffic implements Fault {
     /** 200 kB in Base64. */
     private static final int NOISE_BYTES = 150_000;
 
-    private final NetworkFault link;
+    private final Fault fault;
     private final Ground ground;
     private final Random noise;
     private final ScheduledExecutorService bursts = Executors.newSingleThreadScheduledExecutor();
 
-    BulkTraffic(FaultKind kind, Ground ground, Random random) {
+    BulkTraffic(Fault fault, Ground ground, Random random) {
         this.noise = new Random(random.nextLong());
-        this.link = new NetworkFault(kind, ground, random);
+        this.fault = fault;
         this.ground = ground;
     }
 
     @Override
-    public String begin() throws IOException {
-        return link.begin() + ", with bulk traffic";
+    public String begin() throws IOException, InterruptedException {
+        return fault.begin() + ", with bulk traffic";
     }
 
     @Override
     public void hold(long untilNanos) throws IOException, InterruptedException {
         Future<?> sending = bursts.scheduleWithFixedDelay(this::burst, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-        link.hold(untilNanos);
+        fault.hold(untilNanos);
         if (!sending.cancel(false)) {
             throw new IOException("the bulk traffic has failed");
         }
@@ -58,8 +57,8 @@ final class BulkTraffic implements Fault {
     }
 
     @Override
-    public void end() throws IOException {
+    public void end() throws IOException, InterruptedException {
         bursts.shutdown();
-        link.end();
+        fault.end();
     }
 }

@@ -63,11 +63,22 @@ public final class Faults {
         return switch (kind) {
             case LONG_KILL -> new ProcessFault(FaultKind.KILL_REGION, ground, random);
             case LONG_CUT -> new NetworkFault(FaultKind.CUT_REGION, ground, random);
-            case LONG_SLOW_LINK -> new BulkTraffic(FaultKind.SLOW_LINK, ground, random);
-            case LONG_LOSSY_LINK -> new BulkTraffic(FaultKind.LOSSY_LINK, ground, random);
-            case LONG_NARROW_LINK -> new BulkTraffic(FaultKind.NARROW_LINK, ground, random);
-            case LONG_FLAPPING_LINK -> new BulkTraffic(FaultKind.FLAPPING_LINK, ground, random);
-            default -> new QuietSpell(ground, random);
+            case QUIET_SPELL -> new QuietSpell(ground, random);
+            default -> new BulkTraffic(degradation(kind, ground, random), ground, random);
+        };
+    }
+
+    private static Fault degradation(FaultKind kind, Ground ground, Random random) {
+        return switch (kind) {
+            case LONG_SLOW_LINK -> new NetworkFault(FaultKind.SLOW_LINK, ground, random);
+            case LONG_LOSSY_LINK -> new NetworkFault(FaultKind.LOSSY_LINK, ground, random);
+            case LONG_NARROW_LINK -> new NetworkFault(FaultKind.NARROW_LINK, ground, random);
+            case LONG_FLAPPING_LINK -> new NetworkFault(FaultKind.FLAPPING_LINK, ground, random);
+            case LONG_SLOW_CLIENTS -> new NetworkFault(FaultKind.SLOW_LINK, ground, random, true);
+            case LONG_LOSSY_CLIENTS -> new NetworkFault(FaultKind.LOSSY_LINK, ground, random, true);
+            case LONG_NARROW_CLIENTS -> new NetworkFault(FaultKind.NARROW_LINK, ground, random, true);
+            case LONG_FLAPPING_CLIENTS -> new NetworkFault(FaultKind.FLAPPING_LINK, ground, random, true);
+            default -> new SickDisk(kind, ground, random);
         };
     }
 

@@ -25,10 +25,17 @@ final class NetworkFault implements Fault {
     private final FaultKind kind;
     private final Ground ground;
     private final Random random;
+    private final boolean ofClients;
     private final List<Cut> cuts = new ArrayList<>();
     private final List<Cut> changed = new ArrayList<>();
 
     NetworkFault(FaultKind kind, Ground ground, Random random) {
+        this(kind, ground, random, false);
+    }
+
+    /** @param ofClients a bad link is that of a region's clients to all nodes */
+    NetworkFault(FaultKind kind, Ground ground, Random random, boolean ofClients) {
+        this.ofClients = ofClients;
         this.kind = kind;
         this.ground = ground;
         this.random = random;
@@ -102,8 +109,17 @@ final class NetworkFault implements Fault {
                 + String.join(", ", wanted.stream().map(NetworkFault::text).toList());
     }
 
+    /** The links of a region or of its clients. In a cluster of one region, a leader takes the place of the region. */
+    private Cut badLinks() throws IOException {
+        String region = Ground.pick(ground.regions(), random);
+        if (ofClients) {
+            return Cut.off("clients/" + region);
+        }
+        return Cut.off(ground.regions().size() == 1 ? ground.leader(random) : region);
+    }
+
     private String change(LinkChange change) throws IOException {
-        Cut way = Cut.off(Ground.pick(ground.regions(), random));
+        Cut way = badLinks();
         changed.add(way);
         try (WanRemote wan = ground.cluster().wan()) {
             wan.change(way, change);
@@ -138,7 +154,8 @@ final class NetworkFault implements Fault {
     }
 
     private void flap(long untilNanos) throws IOException, InterruptedException {
-        Cut way = Cut.off(Ground.pick(ground.regions(), random));
+        Cut way = badLinks();
+        ground.progress().say("  flapping: " + text(way));
         boolean more = true;
         while (more) {
             cut(List.of(way));

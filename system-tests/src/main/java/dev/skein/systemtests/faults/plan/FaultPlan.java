@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param duration no round begins after it
  * @param rounds at most; 0: as many as fit
  * @param wan a word of {@link WanProfile}
- * @param regions at least three, in order of preference
+ * @param regions in order of preference; at least three, or one for long bad links
  * @param zones nodes a region
  * @param shards of all namespaces together
  * @param rate chat messages a second
@@ -88,7 +88,12 @@ public record FaultPlan(
         Checks.check(slack >= 1 && slack <= 100, "slack", slack, "1 to 100");
         Checks.check(rounds >= 0 && rounds <= 10_000, "rounds", rounds, "0 to 10000");
         Checks.check(rate >= 1 && rate <= 10_000, "rate", rate, "1 to 10000 messages a second");
-        Checks.check(regions.size() >= 3, "regions", regions, "at least three, so that one can be lost");
+        Checks.check(
+                regions.size() >= 3
+                        || (regions.size() == 1 && zones >= 3 && scenarios.equals(List.of(Scenario.LONG_BAD_LINKS))),
+                "regions",
+                regions,
+                "at least three, so that one can be lost; or one, with --scenario long-bad-links --zones 3");
         Checks.check(new HashSet<>(regions).size() == regions.size(), "regions", regions, "different names");
         int zonesMin = scenarios.stream().mapToInt(Scenario::zones).max().orElse(1);
         Checks.check(zones >= zonesMin && zones <= 9, "zones", zones, zonesMin + " to 9 for these scenarios");

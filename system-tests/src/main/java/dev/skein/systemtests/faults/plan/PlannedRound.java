@@ -28,7 +28,8 @@ public record PlannedRound(int number, String scenario, List<PlannedFault> fault
 
     /** Whether publishing has to go on while it lasts. */
     public boolean isSurvivable() {
-        return faults.size() == 1 && faults.get(0).kind().isSurvivable();
+        return scenario.equals(Scenario.LONG_BAD_LINKS.name())
+                || (faults.size() == 1 && faults.get(0).kind().isSurvivable());
     }
 
     /** The bound of the one fault, if it has one of its own; 0: it doesn't. */

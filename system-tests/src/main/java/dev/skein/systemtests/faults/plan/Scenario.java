@@ -102,6 +102,24 @@ public record Scenario(
             KILL_LEADER,
             TRANSFER_STORM);
 
+    /** Its company leaves every quorum intact, so all of its rounds require progress. It also runs in one region. */
+    static final Scenario LONG_BAD_LINKS = new Scenario(
+            "long-bad-links",
+            "a minute of bad links of nodes or clients, or of a slow disk, with incompressible bulk traffic",
+            List.of(
+                    FaultKind.LONG_NARROW_LINK,
+                    FaultKind.LONG_SLOW_CLIENTS,
+                    FaultKind.LONG_FLAPPING_LINK,
+                    FaultKind.LONG_SLOW_SYNC,
+                    FaultKind.LONG_NARROW_CLIENTS,
+                    FaultKind.LONG_SLOW_LINK,
+                    FaultKind.LONG_FLAPPING_CLIENTS,
+                    FaultKind.LONG_LOSSY_LINK,
+                    FaultKind.LONG_LOSSY_CLIENTS),
+            List.of(SNAPSHOTS, RECONNECT_STORM),
+            false,
+            Set.of());
+
     private static final List<Scenario> ALL = List.of(
             scenario("kill-node", "kill -9 of one node, a leader or any", KILL_LEADER, KILL_NODE),
             scenario("kill-region", "kill -9 of a region", KILL_REGION),
@@ -209,15 +227,7 @@ public record Scenario(
                     "a region is down or cut off for two to three minutes",
                     FaultKind.LONG_KILL,
                     FaultKind.LONG_CUT),
-            // An odd number, so that each kind also gets a round without a second fault.
-            scenario(
-                    "long-bad-links",
-                    "a minute of narrow, slow, lossy or flapping links, with incompressible bulk traffic",
-                    FaultKind.LONG_NARROW_LINK,
-                    FaultKind.LONG_SLOW_LINK,
-                    FaultKind.LONG_LOSSY_LINK,
-                    FaultKind.LONG_NARROW_LINK,
-                    FaultKind.LONG_FLAPPING_LINK),
+            LONG_BAD_LINKS,
             DELETION,
             CONSUME,
             random());

@@ -26,11 +26,12 @@ public final class Schedule {
     private static final int OUTAGE_MILLIS_MIN = 120_000;
     private static final int OUTAGE_MILLIS_SPREAD = 60_000;
 
-    /** Of every 30 turns of {@code random}, about ten minutes, one is a quiet spell and one a long outage. */
+    /** Of every 30 turns of {@code random}, one is a quiet spell, one a long outage, and six have long bad links. */
     private static final int LONG_CYCLE_TURNS = 30;
 
     private static final int QUIET_TURN = 4;
     private static final int OUTAGE_TURN = 10;
+    private static final List<Integer> BAD_LINK_TURNS = List.of(12, 15, 18, 21, 24, 27);
 
     private final List<Scenario> scenarios;
     private final long seed;
@@ -48,6 +49,17 @@ public final class Schedule {
         if (scenario.together()) {
             return new PlannedRound(number, scenario.name(), stepByStep(scenario.kinds(), random));
         }
+        int badLink = scenario.isRandom() ? BAD_LINK_TURNS.indexOf(turn % LONG_CYCLE_TURNS) : -1;
+        return badLink < 0
+                ? round(number, scenario, turn, random)
+                : round(
+                        number,
+                        Scenario.LONG_BAD_LINKS,
+                        turn / LONG_CYCLE_TURNS * BAD_LINK_TURNS.size() + badLink,
+                        random);
+    }
+
+    private PlannedRound round(int number, Scenario scenario, int turn, Random random) {
         List<PlannedFault> faults = new ArrayList<>();
         List<FaultKind> kinds = kinds(scenario, turn);
         // Each kind comes before any comes twice; the seed only decides where the turn begins.
@@ -106,8 +118,10 @@ public final class Schedule {
                 switch (kind) {
                     case QUIET_SPELL -> QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_SPREAD);
                     case LONG_KILL, LONG_CUT -> OUTAGE_MILLIS_MIN + random.nextInt(OUTAGE_MILLIS_SPREAD);
-                    case LONG_SLOW_LINK, LONG_LOSSY_LINK, LONG_NARROW_LINK, LONG_FLAPPING_LINK -> BAD_LINK_MILLIS;
-                    default -> LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
+                    default ->
+                        Scenario.LONG_BAD_LINKS.kinds().contains(kind)
+                                ? BAD_LINK_MILLIS
+                                : LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
                 };
         return new PlannedFault(kind, begin, length, random.nextLong());
     }

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 public final class FaultReport {
 
     private static final long ISOLATION_FLOOR_MILLIS = 1_500;
+    private static final long STALL_MILLIS = 3_000;
 
     /** Log time that a fast clock has pushed ahead needs four times the lead to return. */
     private static final long CLOCK_SETTLES_NANOS = 20_000_000_000L;
@@ -109,6 +110,11 @@ public final class FaultReport {
 
     long longestMillis(Trouble trouble) {
         return recovers.longestMillis(trouble);
+    }
+
+    /** The long pauses of a trouble that had to be survived, with the times to look for in the nodes' logs. */
+    List<String> stalls(Trouble trouble) {
+        return trouble.survivable() ? recovers.stalls(trouble, STALL_MILLIS) : List.of();
     }
 
     long recoveryMillis(Trouble trouble) {

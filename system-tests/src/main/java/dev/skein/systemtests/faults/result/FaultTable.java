@@ -37,6 +37,7 @@ public final class FaultTable {
                     report.longestMillis(trouble),
                     report.recoveryMillis(trouble),
                     trouble.survivable() ? "" : "  (unavailability allowed)");
+            report.stalls(trouble).forEach(stall -> line("    %s", stall));
         }
         report.run().targets().forEach(target -> line("%s", target));
         report.run().powerBacks().forEach(back -> back.lines().forEach(each -> line("%s", each)));

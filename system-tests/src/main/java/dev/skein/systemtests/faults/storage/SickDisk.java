@@ -56,6 +56,7 @@ public final class SickDisk implements Fault {
         return switch (kind) {
             case DISK_STALL -> "stall";
             case DISK_FULL -> "free=1000000";
+            case LONG_SLOW_SYNC -> "slow-sync=300";
             case NO_SPACE -> "no-space";
             default -> "fail-sync";
         };

@@ -51,7 +51,7 @@ class ScheduleTest {
     @Test
     void theFirstRandomRoundsHaveAQuietSpellAndALongOutageThatLeaveHalfOfTenMinutes() {
         for (long seed = -20; seed < 20; seed++) {
-            List<PlannedRound> longOnes = rounds(List.of(Scenario.named("random")), seed, 30).stream()
+            List<PlannedRound> longOnes = rounds(List.of(Scenario.named("random")), seed, 12).stream()
                     .filter(PlannedRound::isLong)
                     .toList();
 
@@ -61,6 +61,16 @@ class ScheduleTest {
                     longOnes.get(0).faults().stream().map(PlannedFault::kind).toList());
             assertTrue(longOnes.get(0).endMillis() + longOnes.get(1).endMillis() <= 300_000);
         }
+    }
+
+    @Test
+    void fiftyRandomRoundsRequireProgressUnderEachLongBadLink() {
+        Set<FaultKind> required = EnumSet.noneOf(FaultKind.class);
+        rounds(List.of(Scenario.named("random")), 3, 50).stream()
+                .filter(round -> round.isSurvivable() && round.endMillis() == 60_000)
+                .forEach(round -> required.add(round.faults().get(0).kind()));
+
+        assertEquals(Set.copyOf(Scenario.LONG_BAD_LINKS.kinds()), required);
     }
 
     @Test
