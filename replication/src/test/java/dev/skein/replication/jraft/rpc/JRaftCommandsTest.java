@@ -53,6 +53,7 @@ class JRaftCommandsTest {
                         LinkFrame.Kind.SLEEP,
                         LinkFrame.Kind.WAKE,
                         LinkFrame.Kind.BEAT,
+                        LinkFrame.Kind.SUSPICION,
                         LinkFrame.Kind.UNRECOGNIZED),
                 EnumSet.allOf(LinkFrame.Kind.class));
     }
