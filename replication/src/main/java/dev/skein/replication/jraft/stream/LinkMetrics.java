@@ -1,6 +1,5 @@
 package dev.skein.replication.jraft.stream;
 
-import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
@@ -11,11 +10,11 @@ import java.util.function.LongSupplier;
 public final class LinkMetrics {
 
     private final MetricRegistry registry;
-    private final Counter earlyElections;
+    private final Meter earlyElections;
 
     public LinkMetrics(MetricRegistry registry) {
         this.registry = registry;
-        this.earlyElections = registry.counter("link.earlyElections");
+        this.earlyElections = registry.meter("link.earlyElections");
     }
 
     /** How long other nodes take to answer what needs no disk: {@code link.answerMillis}. */
@@ -25,7 +24,7 @@ public final class LinkMetrics {
 
     /** Counts an election that this node has started on a majority's suspicion: {@code link.earlyElections}. */
     public void earlyElection() {
-        earlyElections.inc();
+        earlyElections.mark();
     }
 
     /** Removes the metrics of a node that has left. */

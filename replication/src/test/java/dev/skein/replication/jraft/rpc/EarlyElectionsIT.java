@@ -125,6 +125,6 @@ class EarlyElectionsIT {
     }
 
     private static long earlyElections(LinkedNodes.Member member) {
-        return member.metrics.counter("link.earlyElections").getCount();
+        return member.metrics.meter("link.earlyElections").getCount();
     }
 }
