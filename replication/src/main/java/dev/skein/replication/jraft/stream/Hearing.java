@@ -18,7 +18,7 @@ public final class Hearing {
 
     static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
 
-    /** The last proof that the peer receives this node's requests. A late response is none. */
+    /** The last proof that the peer receives this node's requests. A late response counts from when it was due. */
     private volatile long heardNanos;
 
     private volatile long receivedNanos;
@@ -29,9 +29,13 @@ public final class Hearing {
         receivedNanos = nowNanos;
     }
 
-    void heard(long nowNanos) {
-        heardNanos = nowNanos;
-        receivedNanos = nowNanos;
+    void heard(long atNanos) {
+        if (atNanos - heardNanos > 0) {
+            heardNanos = atNanos;
+        }
+        if (atNanos - receivedNanos > 0) {
+            receivedNanos = atNanos;
+        }
     }
 
     /** Something has arrived from the peer, which may no longer receive anything itself. */

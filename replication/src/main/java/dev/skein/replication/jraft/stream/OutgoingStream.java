@@ -266,6 +266,8 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         if (timely) {
             reachedNanos = heardNanos;
             owner.heard(reachedNanos);
+        } else {
+            calls.takeLateProofNanos().ifPresent(owner::heard);
         }
     }
 
@@ -353,7 +355,8 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         calls.end(new RemotingException("link to " + peer + " is down: " + cause.getMessage(), cause));
         beats.close();
         ClientCallStreamObserver<LinkFrames> stream = requests;
-        if (stream != null) {
+        // gRPC throws if a call is cancelled while another thread starts it. Closing the channel ends that one.
+        if (stream != null && open) {
             stream.cancel("link ended", cause);
         }
         channel.shutdownNow();

@@ -42,6 +42,9 @@ final class PendingCalls {
 
     private volatile @Nullable RemotingException ended;
 
+    /** Owned by the stream's event loop. */
+    private OptionalLong lateProofNanos = OptionalLong.empty();
+
     /** The round trip of the last ping. */
     private volatile long pingNanos;
 
@@ -127,7 +130,21 @@ final class PendingCalls {
         if (call != null && !completeHere(call, response)) {
             run(call, () -> complete(call, response));
         }
-        return call != null && isTimely(call, times.askedNanos() - call.askedNanos);
+        boolean timely = call != null && isTimely(call, times.askedNanos() - call.askedNanos);
+        if (asked != null && !timely) {
+            lateProofNanos = OptionalLong.of(Math.min(asked + TIMELY_NANOS, times.askedNanos()));
+        }
+        return timely;
+    }
+
+    /**
+     * When the last late response to a heartbeat or vote was due. It proves as much as a timely one would have then.
+     * On a lossy link, all responses of a second can be late.
+     */
+    OptionalLong takeLateProofNanos() {
+        OptionalLong proof = lateProofNanos;
+        lateProofNanos = OptionalLong.empty();
+        return proof;
     }
 
     /** Bytes of this call, or of one ahead of it, have reached the peer. */

@@ -61,6 +61,17 @@ class PendingCallsTest {
     }
 
     @Test
+    void aLateResponseProvesThatThePeerWasReachableWhenItWasDue() throws Exception {
+        long id = calls.add(LinkFrame.Kind.BEAT, callback(null), Long.MAX_VALUE);
+        now.set(2 * PendingCalls.TIMELY_NANOS);
+
+        assertFalse(calls.answer(RaftResponses.frame(
+                id, ErrorResponse.newBuilder().setErrorCode(0).build())));
+        assertEquals(OptionalLong.of(PendingCalls.TIMELY_NANOS), calls.takeLateProofNanos());
+        assertEquals(OptionalLong.empty(), calls.takeLateProofNanos());
+    }
+
+    @Test
     void anAppendWaitsWhileThoseAheadOfItGetResponses() throws Exception {
         calls.add(LinkFrame.Kind.APPEND_ENTRIES, callback(null), 100);
         respondAfter(LinkFrame.Kind.APPEND_ENTRIES, 0);
