@@ -102,6 +102,11 @@ public final class SendWindow {
         return true;
     }
 
+    /** The bytes that wait for the response to a probe. */
+    public synchronized long probedBytes() {
+        return probed - acknowledged;
+    }
+
     /** Takes the response to the oldest probe, and returns the first call that it has advanced. */
     public synchronized OptionalLong acknowledge(long nowNanos) {
         Probe probe = probes.poll();

@@ -20,6 +20,11 @@ public final class ArrivingBytes implements ClientInterceptor {
     public ArrivingBytes(Runnable listener) {
         ClientStreamTracer tracer = new ClientStreamTracer() {
             @Override
+            public void inboundHeaders() {
+                listener.run();
+            }
+
+            @Override
             public void inboundWireSize(long bytes) {
                 listener.run();
             }

@@ -14,6 +14,8 @@ final class ForwardQueue {
     /** The call id of the window's probes. They are echoes, so every release answers them. */
     static final long PROBE_CALL = Long.MAX_VALUE;
 
+    private static final int UPLOAD_BYTES_MIN = 12 << 10;
+
     private final ArrayDeque<ForwardFrame> frames = new ArrayDeque<>();
     private final SendWindow window = new SendWindow();
     private final ForwardFrame echo;
@@ -36,6 +38,11 @@ final class ForwardQueue {
 
     boolean isOpen() {
         return open;
+    }
+
+    /** Whether so much is on the link that a slow one delays the peer's responses. */
+    boolean isUploading() {
+        return window.probedBytes() > UPLOAD_BYTES_MIN;
     }
 
     void add(ForwardFrame frame, long nowNanos) {

@@ -1,0 +1,54 @@
+package dev.skein.server.messaging.publish;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.replication.PublishOutcome;
+import dev.skein.wire.SectionView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class LargeForwardsTest {
+    private static final PublishOutcome ACCEPTED = new PublishOutcome.Accepted(List.of());
+
+    private final LargeForwards forwards = new LargeForwards();
+    private final List<Consumer<PublishOutcome>> forwarded = new ArrayList<>();
+    private final List<PublishOutcome> outcomes = new ArrayList<>();
+
+    @Test
+    void aRetryGetsTheOutcomeOfTheCopyThatIsOnItsWay() throws Exception {
+        send("producer", "a");
+        send("producer", "a");
+        forwarded.remove(0).accept(ACCEPTED);
+        assertEquals(List.of(ACCEPTED, ACCEPTED), outcomes);
+        assertEquals(0, forwarded.size());
+
+        send("producer", "a");
+        assertEquals(1, forwarded.size());
+    }
+
+    @Test
+    void otherContentAndSectionsWithoutAProducerAreNoRetries() throws Exception {
+        send("producer", "a");
+        send("producer", "b");
+        send("", "a");
+        send("", "a");
+
+        assertEquals(4, forwarded.size());
+    }
+
+    private void send(String producer, String letter) throws InvalidProtocolBufferException {
+        Section.Builder section = Section.newBuilder()
+                .setProducer(ByteString.copyFromUtf8(producer))
+                .setFirstSequence(1);
+        section.addChannelsBuilder()
+                .setChannel("default:room")
+                .addMessagesBuilder()
+                .setPayload(ByteString.copyFromUtf8(letter.repeat(LargeForwards.BYTES_MIN)));
+        forwards.send(SectionView.of(section.build().toByteString()), outcomes::add, forwarded::add);
+    }
+}
