@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,6 +107,22 @@ class BadNetworkSystemTest {
                             .size());
 
             assertEquals(sessions, phone.stats().sessions());
+        }
+    }
+
+    @Test
+    void pagesThatWaitForEachOtherAllArriveAt100Kilobits() throws IOException {
+        try (SkeinClient phone =
+                builder().httpConnectProxy(cluster.clientProxy("us")).build()) {
+            phone.publish("pages", noise(40_000)).join();
+            try (WanRemote wan = cluster.wan()) {
+                wan.change(CLIENTS, new LinkChange(100, 0, 0, 12_500));
+            }
+
+            var pages = Stream.generate(() -> phone.history(HistoryQuery.newestFirst("pages")))
+                    .limit(5)
+                    .toList();
+            pages.forEach(page -> assertEquals(1, page.join().messages().size()));
         }
     }
 

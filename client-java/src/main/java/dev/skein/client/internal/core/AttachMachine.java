@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class AttachMachine implements Dialer.Events {
 
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int ATTEMPT_PERIODS_MAX = 4;
     private static final Duration BESIDE_AFTER = Duration.ofMillis(300);
     private static final Duration HELD_LONG_ENOUGH = Duration.ofSeconds(2);
     private static final Duration MOVE_AGAIN_AFTER = Duration.ofSeconds(10);
@@ -378,17 +379,23 @@ public final class AttachMachine implements Dialer.Events {
             dialNext();
             return;
         }
-        attempts.put(link, timers.in(ATTEMPT_TIMEOUT, () -> timedOut(link)));
+        attempts.put(link, timers.in(ATTEMPT_TIMEOUT, () -> timedOut(link, 0, 1)));
         later = timers.in(attempts.size() < ATTEMPTS_AT_ONCE ? BESIDE_AFTER : BESIDE_MANY_AFTER, this::dialNext);
     }
 
-    private void timedOut(SessionLink link) {
+    /** A handshake takes several round trips, so it gets more time while bytes arrive. */
+    private void timedOut(SessionLink link, long bytesBefore, int periods) {
+        long bytes = link.receivedBytes();
+        if (bytes > bytesBefore && periods < ATTEMPT_PERIODS_MAX) {
+            attempts.put(link, timers.in(ATTEMPT_TIMEOUT, () -> timedOut(link, bytes, periods + 1)));
+            return;
+        }
         link.close();
         ended(
                 link,
                 new SkeinException(
                         Reason.UNAVAILABLE,
-                        link.endpoint() + ": no response within " + ATTEMPT_TIMEOUT.toSeconds()
+                        link.endpoint() + ": no response within " + periods * ATTEMPT_TIMEOUT.toSeconds()
                                 + " s; check that the node is running and that this is its client port",
                         false));
     }

@@ -91,7 +91,7 @@ public final class Requests {
         return new Request<>(call, timeout, harmlessToRepeat, Optional.empty(), callbacks).begin();
     }
 
-    /** The same for a read whose response may be large. An attempt lasts for as long as bytes of it arrive. */
+    /** The same for a read whose response may be large. An attempt lasts for as long as its session, or its bytes arrive. */
     public <T> CompletableFuture<T> read(Duration timeout, Call<T> call) {
         Request<T> request = new Request<>(call, timeout, true, Optional.empty(), callbacks);
         request.large = true;
@@ -191,7 +191,10 @@ public final class Requests {
             attempts++;
             long left = timeout.minus(elapsed()).toMillis();
             long millis = Math.max(1, Math.min(left, attemptMax(keptAt).toMillis()));
-            if (large && millis < left) {
+            if (large && keptAt.isEmpty()) {
+                // The response may wait behind anything else on the link. A dead session closes its channel.
+                call.start(channel, Math.max(1, left), observer(left, keptAt, () -> {}));
+            } else if (large && millis < left) {
                 ResponseTimeout idle = new ResponseTimeout(timers, attemptMax(keptAt));
                 idle.start(channel, watched -> call.start(watched, left, observer(millis, keptAt, idle::close)));
             } else {

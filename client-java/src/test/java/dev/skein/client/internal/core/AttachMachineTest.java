@@ -76,6 +76,16 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void aHandshakeGetsMoreTimeWhileBytesArrive() {
+        machine.start();
+        last().receivedBytes = 50;
+        clock.advance(Duration.ofMillis(9_999));
+        assertFalse(dialled.get(0).closed);
+        clock.advance(Duration.ofMillis(1));
+        assertTrue(dialled.get(0).closed);
+    }
+
+    @Test
     void threeSilentNodesDoNotHoldUpTheFourth() {
         routes("us", "eu");
         machine.start();
