@@ -1,5 +1,7 @@
 package dev.skein.server.gateway.http;
 
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
@@ -7,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends connections that take their time: to say what they want, however slowly they drip, or to say something more. Stands before the
+ * Ends connections that take their time: to say what they want, unless it arrives steadily, or to say something more. Stands before the
  * parser, and is told of whole requests.
  */
 public final class RequestDeadline extends ChannelInboundHandlerAdapter {
@@ -15,8 +17,12 @@ public final class RequestDeadline extends ChannelInboundHandlerAdapter {
     private static final long REQUEST_SECONDS_MAX = 10;
     private static final long IDLE_SECONDS_MAX = 75;
 
+    /** A request that has sent this much in its period gets another one, up to the largest body. */
+    private static final int PERIOD_BYTES_MIN = 8 << 10;
+
     private @Nullable Future<?> due;
     private boolean idle;
+    private long requestBytes;
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -29,6 +35,7 @@ public final class RequestDeadline extends ChannelInboundHandlerAdapter {
             idle = false;
             arm(context, REQUEST_SECONDS_MAX);
         }
+        requestBytes += bytes instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
         context.fireChannelRead(bytes);
     }
 
@@ -56,13 +63,23 @@ public final class RequestDeadline extends ChannelInboundHandlerAdapter {
         RequestDeadline deadline = context.pipeline().get(RequestDeadline.class);
         if (deadline != null && context.channel().isActive()) {
             deadline.idle = true;
+            deadline.requestBytes = 0;
             deadline.arm(context, IDLE_SECONDS_MAX);
         }
     }
 
     private void arm(ChannelHandlerContext context, long seconds) {
         disarm();
-        due = context.executor().schedule(() -> context.channel().close(), seconds, TimeUnit.SECONDS);
+        long before = requestBytes;
+        due = context.executor().schedule(() -> expire(context, before), seconds, TimeUnit.SECONDS);
+    }
+
+    private void expire(ChannelHandlerContext context, long bytesBefore) {
+        if (requestBytes - bytesBefore >= PERIOD_BYTES_MIN && requestBytes <= EdgeLimits.API_BODY_BYTES_MAX) {
+            arm(context, REQUEST_SECONDS_MAX);
+        } else {
+            context.channel().close();
+        }
     }
 
     private void disarm() {

@@ -34,6 +34,17 @@ class RequestDeadlineTest {
     }
 
     @Test
+    void anUploadOnASlowLinkLastsWhileItsBytesArrive() {
+        for (int i = 0; i < 60; i++) {
+            connection.writeInbound(Unpooled.wrappedBuffer(new byte[2_000]));
+            pass(1);
+        }
+        assertTrue(connection.isOpen());
+        says(10);
+        assertFalse(connection.isOpen());
+    }
+
+    @Test
     void anAnswerMayTakeItsTime() {
         says(1);
         RequestDeadline.received(context);
