@@ -10,6 +10,8 @@ import { type SubscribeOptions, Subscriber, toMember } from './subscription.js';
 import type { TokenSource } from './token.js';
 
 const SUBSCRIBERS_MAX = 1_024;
+/** So many unwanted messages cost less than subscribing again. */
+const SKIPPED_MAX = 16;
 const RESUBSCRIBE_MS_MAX = 5_000;
 /** A token can expire so much before its `ttl` is over: earlier gateways round that up, and it takes time to arrive. */
 const EXPIRY_MARGIN_MS = 2_000;
@@ -38,6 +40,8 @@ export class Feed {
   #hasMembers = false;
   /** Until when the gateway's present admission certainly holds. */
   #admittedUntilMs = 0;
+  /** The channel's last serial when the feed resumed. A subscriber without a position wants only later messages. */
+  #backlogEnd = 0;
 
   /** @param changed called when it resumes, becomes live or closes */
   constructor(
@@ -146,7 +150,7 @@ export class Feed {
     } else if (needsMore || (start && !subscriber.canFollow(start))) {
       this.#restartWithNewToken();
     } else if (start) {
-      subscriber.follow(start);
+      subscriber.follow(start, this.#backlogEnd);
     }
   }
 
@@ -162,9 +166,14 @@ export class Feed {
     this.#subscribers = this.#subscribers.filter((each) => each !== leaving);
     if (this.closed) {
       this.#empty();
-    } else if (hadToken) {
+    } else if (hadToken || this.#replaysForNobody()) {
       this.#restartWithNewToken();
     }
+  }
+
+  #replaysForNobody(): boolean {
+    const serial = this.position?.serial ?? Infinity;
+    return this.#subscribers.every(({ position }) => position && position.serial > serial + SKIPPED_MAX);
   }
 
   /** A subscriber that waits for its token takes the feed over. */
@@ -243,7 +252,10 @@ export class Feed {
   }
 
   #listen(source: SdkSubscription, connection: Connection): void {
-    onAccepted(source, (ttlSeconds) => (this.#admittedUntilMs = Date.now() + 1_000 * ttlSeconds - EXPIRY_MARGIN_MS));
+    onAccepted(source, ({ ttl = Infinity, skein_last_offset: backlogEnd }) => {
+      this.#admittedUntilMs = Date.now() + 1_000 * ttl - EXPIRY_MARGIN_MS;
+      this.#backlogEnd = this.live ? this.#backlogEnd : (backlogEnd ?? 0);
+    });
     source.on('subscribed', (result) => this.#subscribed(result));
     source.on('subscribing', () => (this.live = this.resuming = false));
     source.on('error', ({ type, error }) => {
@@ -284,7 +296,7 @@ export class Feed {
     this.#refusals = 0;
     this.#subscribers.forEach((subscriber) => subscriber.admitted());
     this.changed();
-    this.#subscribers.forEach((subscriber) => subscriber.follow(start));
+    this.#subscribers.forEach((subscriber) => subscriber.follow(start, this.#backlogEnd));
   }
 
   /** @param kept whether the subscribe was refused, with a token that was fetched for an earlier one */

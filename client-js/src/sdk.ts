@@ -27,7 +27,14 @@ interface SdkInternals {
   _getPublicationContext: (channel: string, publication: unknown) => unknown;
 }
 
-type SubscriptionInternals = Record<'_setSubscribed' | '_refreshResponse', (result: { ttl?: number }) => void>;
+/** What the SDK drops of a subscription's results. */
+interface Acceptance {
+  /** For how many seconds it holds. */
+  ttl?: number;
+  skein_last_offset?: number;
+}
+
+type SubscriptionInternals = Record<'_setSubscribed' | '_refreshResponse', (result: Acceptance) => void>;
 
 export interface SdkListener {
   greeted(greeting: Greeting): void;
@@ -76,13 +83,13 @@ export function expireCalls(client: Centrifuge, beforeMs: number): void {
   }
 }
 
-/** Reports for how many seconds the gateway has accepted a subscription, at its start and at each renewal. */
-export function onAccepted(source: Subscription, listener: (ttlSeconds: number) => void): void {
+/** Reports that the gateway has accepted a subscription, at its start and at each renewal. */
+export function onAccepted(source: Subscription, listener: (result: Acceptance) => void): void {
   const subscription = source as unknown as SubscriptionInternals;
   for (const name of ['_setSubscribed', '_refreshResponse'] as const) {
     const proceed = subscription[name].bind(subscription);
     subscription[name] = (result) => {
-      listener(result.ttl ?? Infinity);
+      listener(result);
       proceed(result);
     };
   }

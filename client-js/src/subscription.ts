@@ -78,11 +78,11 @@ export class Subscriber implements Subscription {
   }
 
   /** The feed continues after this position. */
-  follow(start: Position): void {
+  follow(start: Position, backlogEnd: number): void {
     const lost = this.#lost;
     this.#lost = false;
     this.#hasStarted = true;
-    this.position = { epoch: start.epoch, serial: this.position?.serial ?? start.serial };
+    this.position = { epoch: start.epoch, serial: this.position?.serial ?? Math.max(start.serial, backlogEnd) };
     this.#started.resolve(this.position);
     notify(lost && !this.#closed ? this.options.onReset : undefined, this.position);
   }

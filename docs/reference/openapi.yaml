@@ -2236,6 +2236,12 @@ components:
           type: boolean
         delta:
           type: boolean
+        skein_last_offset:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The channel's last offset when a recovery began. Only a client
+            with the name skein-js gets it.
     ConnectIdentity:
       type: object
       description: Who a connection acts as.

@@ -57,6 +57,19 @@ describe('links', { concurrency: true }, () => {
     });
   }
 
+  test('a backlog stops when the only subscription that wants it closes', async (t) => {
+    await Promise.all(backlog.map((data) => api.publish('abandoned', data)));
+    const { link, client } = await throughThinLink(t, 'websocket');
+    const live = await follow(client, 'abandoned');
+    const replay = client.subscribe('abandoned', { after, onMessage: () => undefined });
+    await replay.started;
+    replay.close();
+    await api.publish('abandoned', 'new');
+    await eventually(() => live.length > 0);
+
+    assert.ok(link.downstream.bytes < COUNT * 4_000, `${link.downstream.bytes} bytes`);
+  });
+
   test('a message in parts may contain their marks', async (t) => {
     const link = await openLink(t);
     const client = connect(t, 'ann', link.options);

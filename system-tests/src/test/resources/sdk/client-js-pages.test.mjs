@@ -112,6 +112,17 @@ test('a hidden page sends no pings and probes no regions until it is shown', asy
   await eventually(() => link.probes > 0 && link.frames.some((frame) => frame.includes('skein.ping')));
 });
 
+test('a subscription without a position gets none of the backlog that another one reads', async (t) => {
+  const ann = connect(t, 'ann');
+  const { epoch } = await ann.publish('replayed', 'old');
+  const after = { epoch, serial: 0 };
+  const [all, latest] = await Promise.all([follow(ann, 'replayed', { after }), follow(ann, 'replayed')]);
+  await ann.publish('replayed', 'new');
+  await eventually(() => all.length === 2);
+
+  assert.deepEqual(latest.map(({ data }) => data), ['new']);
+});
+
 test('subscriptions to one channel have their own positions', async (t) => {
   const ann = connect(t, 'ann');
   const { epoch } = await ann.publish('shared', 1);

@@ -33,6 +33,7 @@ final class ClientConnection {
     private @Nullable ClientHooks hooks;
 
     private boolean ended;
+    private boolean extensions;
 
     /** What the parts of a session ask of the whole. */
     interface Owner {
@@ -162,5 +163,14 @@ final class ClientConnection {
         if (hooks != null) {
             hooks.close();
         }
+    }
+
+    /** The client is client-js, which takes fields that the protocol of other SDKs lacks. */
+    void useExtensions() {
+        extensions = true;
+    }
+
+    boolean usesExtensions() {
+        return extensions;
     }
 }

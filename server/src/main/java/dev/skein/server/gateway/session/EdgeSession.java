@@ -467,6 +467,7 @@ public final class EdgeSession implements Live {
             result.setSession(secret).setNode(parts.node());
         }
         if (request.getName().equals("skein-js")) {
+            client.useExtensions();
             // It must not send one user's outbox as another. Other SDKs get only the fields of their protocol.
             result.getSkeinBuilder().setUser(credential.user());
             // By this it tells a slow link from a silent node.

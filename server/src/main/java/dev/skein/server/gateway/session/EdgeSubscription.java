@@ -81,6 +81,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     private @Nullable TailMessage before;
 
     private long startEpoch;
+    private long lastSerialAtStart;
 
     /** Whether the client has been told that it has begun; until then nothing is pushed, and hardly anything asked for. */
     private boolean released = true;
@@ -322,6 +323,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     void started(long epoch, long serial, long lastSerial) {
         startEpoch = epoch;
         if (recovering) {
+            lastSerialAtStart = lastSerial;
             phase = Phase.PROVING;
         } else {
             answer(SubscribeResult.newBuilder().setOffset(granted.positioned() ? serial : 0));
@@ -389,7 +391,10 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
 
     private void proved() {
         if (phase == Phase.PROVING) {
-            answer(SubscribeResult.newBuilder().setRecovered(true).setOffset(request.getOffset()));
+            answer(SubscribeResult.newBuilder()
+                    .setRecovered(true)
+                    .setOffset(request.getOffset())
+                    .setSkeinLastOffset(session.client().usesExtensions() ? lastSerialAtStart : 0));
             if (released && source != null) {
                 source.demand(Long.MAX_VALUE);
             }
