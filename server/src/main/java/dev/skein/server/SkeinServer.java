@@ -243,15 +243,16 @@ public final class SkeinServer implements AutoCloseable {
                         + " group has a leader");
             }
             phases.end("namespaces");
+            // Loading their classes overlaps the elections.
+            List<ServerServiceDefinition> forClients = clientServices(shared);
             if (replication.control().getNodesCount() > 1 && !config.node().isGateway()) {
-                LeaderWait.await(replication, failed::isDone);
+                LeaderWait.await(id(), replication, failed::isDone);
             }
             phases.end("leaders");
             if (failed.isDone()) {
                 // For example, it has learned that a recovery declared it lost. It must not accept clients.
                 throw failed.join();
             }
-            List<ServerServiceDefinition> forClients = clientServices(shared);
             cleanup.add(GrpcPort.client(
                     config.node(), listen.apply(config.node().clientListen()), forClients, loops, port -> {
                         transport.protectClientPort(port);

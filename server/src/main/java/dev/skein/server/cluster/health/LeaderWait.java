@@ -1,7 +1,10 @@
 package dev.skein.server.cluster.health;
 
+import dev.skein.core.NodeId;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.control.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +28,7 @@ public final class LeaderWait {
     /** Nodes that start together connect within this time. */
     static final Duration NO_QUORUM_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Replicas open in the background, and a new node has none. */
+    /** A new node has none, unless it is about to learn of the first namespaces. */
     static final Duration NO_REPLICAS_TIMEOUT = Duration.ofMillis(500);
 
     /** The other elections get this time. A shard that has lost its quorum must not keep clients from the rest. */
@@ -52,10 +55,10 @@ public final class LeaderWait {
     }
 
     /** Blocks until the wait is over, {@code cancelled} is true, or the thread is interrupted. */
-    public static void await(Replication replication, BooleanSupplier cancelled) {
+    public static void await(NodeId self, Replication replication, BooleanSupplier cancelled) {
         LeaderWait wait = new LeaderWait(System.nanoTime());
         try {
-            while (!cancelled.getAsBoolean() && !wait.isOver(stateOf(replication), System.nanoTime())) {
+            while (!cancelled.getAsBoolean() && !wait.isOver(stateOf(self, replication), System.nanoTime())) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException stopping) {
@@ -82,18 +85,33 @@ public final class LeaderWait {
         return nowNanos - sinceNanos >= limit.toNanos() || nowNanos - startNanos >= TIMEOUT.toNanos();
     }
 
-    private static State stateOf(Replication replication) {
+    private static State stateOf(NodeId self, Replication replication) {
         List<ShardReplica> replicas = replication.replicas();
-        if (replicas.isEmpty()) {
-            return State.NO_REPLICAS;
-        }
         long led = replicas.stream()
                 .filter(replica -> replica.isFenced() || replica.leader().isPresent())
                 .count();
-        if (2 * led > replicas.size()) {
-            return led == replicas.size() ? State.LED : State.MOSTLY_LED;
+        ControlState control = replication.control();
+        long placed = replication.quarantined().isPresent() ? 0 : placedOn(self, control);
+        boolean quorum = 2 * replication.unheard().size() < control.getNodesCount();
+        return stateOf(placed, replicas.size(), led, quorum);
+    }
+
+    /** Replicas open one by one in the background, so those that are placed here count before they are open. */
+    static State stateOf(long placed, long open, long led, boolean quorum) {
+        long all = Math.max(placed, open);
+        if (all == 0) {
+            return State.NO_REPLICAS;
         }
-        int nodes = replication.control().getNodesCount();
-        return 2 * replication.unheard().size() >= nodes ? State.NO_QUORUM : State.ELECTING;
+        if (2 * led > all) {
+            return led == all ? State.LED : State.MOSTLY_LED;
+        }
+        return quorum ? State.ELECTING : State.NO_QUORUM;
+    }
+
+    private static long placedOn(NodeId self, ControlState control) {
+        return control.getNamespacesList().stream()
+                .flatMap(namespace -> namespace.getPlacementsList().stream())
+                .filter(shard -> Placement.isOn(shard, self.value()))
+                .count();
     }
 }

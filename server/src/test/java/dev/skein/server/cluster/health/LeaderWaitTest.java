@@ -5,6 +5,7 @@ import static dev.skein.server.cluster.health.LeaderWait.State.LED;
 import static dev.skein.server.cluster.health.LeaderWait.State.MOSTLY_LED;
 import static dev.skein.server.cluster.health.LeaderWait.State.NO_QUORUM;
 import static dev.skein.server.cluster.health.LeaderWait.State.NO_REPLICAS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +28,14 @@ class LeaderWaitTest {
         assertFalse(isOver(ELECTING, 0));
         assertFalse(isOver(MOSTLY_LED, 1_000));
         assertTrue(isOver(MOSTLY_LED, 1_500));
+    }
+
+    @Test
+    void replicasThatAreStillOpeningCountAsWithoutALeader() {
+        assertEquals(ELECTING, LeaderWait.stateOf(8, 0, 0, true));
+        assertEquals(ELECTING, LeaderWait.stateOf(8, 1, 1, true));
+        assertEquals(MOSTLY_LED, LeaderWait.stateOf(8, 5, 5, true));
+        assertEquals(NO_REPLICAS, LeaderWait.stateOf(0, 0, 0, true));
     }
 
     @Test
