@@ -12,6 +12,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.store.RocksStore;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -54,7 +55,8 @@ final class ApplyCost {
                         store.shardStore(shard),
                         any -> Optional.empty(),
                         TimeSource.system(),
-                        new ShardMetrics(new MetricRegistry()))) {
+                        new ShardMetrics(new MetricRegistry()),
+                        new IndexFiles(shard, run.directory()))) {
             new ApplyCost(machine).simulate(run, store);
         }
     }

@@ -56,7 +56,7 @@ final class DrivenShard {
                 this::entry,
                 TimeSource.system(),
                 new ShardMetrics(new MetricRegistry()),
-                Optional.of(new IndexFiles(shard, directory)));
+                new IndexFiles(shard, directory));
         log.fsync(FsyncMode.INTERVAL);
     }
 

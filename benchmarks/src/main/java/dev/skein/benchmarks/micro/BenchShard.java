@@ -2,6 +2,7 @@ package dev.skein.benchmarks.micro;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -12,7 +13,9 @@ import dev.skein.replication.TailBatch;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.store.RocksStore;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.openjdk.jmh.infra.Blackhole;
@@ -23,15 +26,20 @@ final class BenchShard {
     private final ShardMachine machine;
     private long index;
 
-    BenchShard(ShardId id, RocksStore store) {
+    BenchShard(ShardId id, RocksStore store, Path directory) {
         machine = new ShardMachine(
                 id,
                 store.shardStore(id),
                 any -> Optional.empty(),
                 TimeSource.system(),
-                new ShardMetrics(new MetricRegistry()));
+                new ShardMetrics(new MetricRegistry()),
+                new IndexFiles(id, directory));
         apply(ShardEntry.newBuilder()
-                .setPolicy(ShardPolicy.newBuilder().setVersion(1).setEpoch(1).setDedupWindowMs(600_000))
+                .setPolicy(ShardPolicy.newBuilder()
+                        .setVersion(1)
+                        .setEpoch(1)
+                        .setDedupWindowMs(600_000)
+                        .setFeatureLevel(FeatureLevel.SUPPORTED))
                 .build()
                 .toByteString());
     }

@@ -23,7 +23,7 @@ final class BenchStore implements AutoCloseable {
 
     /** A new, empty shard. */
     BenchShard shard() {
-        BenchShard shard = new BenchShard(new ShardId("bench", shards.size()), store);
+        BenchShard shard = new BenchShard(new ShardId("bench", shards.size()), store, directory);
         shards.add(shard);
         return shard;
     }

@@ -440,7 +440,7 @@ public final class HostedShard implements ShardReplica {
     }
 
     public Optional<SnapshotParts> snapshotParts() {
-        return snapshots.parts();
+        return Optional.of(snapshots.parts());
     }
 
     /** Size of the last snapshot, without index files. */

@@ -265,7 +265,7 @@ final class ShardApplier implements GroupMachine {
 
     @Override
     public Optional<SnapshotParts> snapshotParts() {
-        return snapshots.parts();
+        return Optional.of(snapshots.parts());
     }
 
     /** The last of the entries that were applied together. */

@@ -80,8 +80,8 @@ final class ShardSnapshots {
         distance.applied(entryBytes);
     }
 
-    Optional<SnapshotParts> parts() {
-        return machine.snapshots().files().map(files -> new SnapshotParts(files, catchUpRate));
+    SnapshotParts parts() {
+        return new SnapshotParts(machine.snapshots().files(), catchUpRate);
     }
 
     long bytes() {
@@ -142,10 +142,8 @@ final class ShardSnapshots {
         long now = time.nanoTime();
         long trims = machine.trimmedRuns();
         schedule.observe(now, machine.applied().shardSerial(), trims);
-        Optional<IndexFiles> files = machine.snapshots().files();
-        if (files.isPresent()
-                && (files.get().takeIncomplete()
-                        || withIndex && machine.featureLevel() >= FeatureLevel.BOUNDED_STATE)) {
+        if (machine.snapshots().files().takeIncomplete()
+                || withIndex && machine.featureLevel() >= FeatureLevel.BOUNDED_STATE) {
             schedule.wantSoon();
         }
         if (machine.snapshots().hasWork()

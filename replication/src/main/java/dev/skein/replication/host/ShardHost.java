@@ -320,7 +320,7 @@ final class ShardHost {
                 archive,
                 environment.clock(),
                 shardMetrics,
-                Optional.of(new IndexFiles(shard, deletion.directory(group))));
+                new IndexFiles(shard, deletion.directory(group)));
         machine.indexer().configure(threads.index, IndexLimits.DEFAULT);
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);

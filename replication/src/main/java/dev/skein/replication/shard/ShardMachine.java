@@ -115,19 +115,15 @@ public final class ShardMachine implements AutoCloseable {
      *
      * @param entries the Raft log, which holds the messages
      * @param time for time to live at reads
+     * @param index the place for the message index, which snapshots leave out from feature level 2 on
      */
-    public ShardMachine(ShardId shard, ShardStore store, EntrySource entries, TimeSource time, ShardMetrics metrics) {
-        this(shard, store, entries, time, metrics, Optional.empty());
-    }
-
-    /** The same with a place for the message index, which snapshots leave out from feature level 2 on. */
     public ShardMachine(
             ShardId shard,
             ShardStore store,
             EntrySource entries,
             TimeSource time,
             ShardMetrics metrics,
-            Optional<IndexFiles> index) {
+            IndexFiles index) {
         this.store = store;
         this.metrics = metrics;
         this.time = time;

@@ -3,7 +3,6 @@ package dev.skein.replication.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.skein.core.ChannelPattern;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
@@ -72,10 +71,7 @@ final class DispatchingShard implements Leadership {
 
     DispatchingShard(Retention.Builder retention, long bufferBytes) {
         shard.now = time.wallMillis();
-        shard.policy(TestShard.POLICY.toBuilder()
-                .setFeatureLevel(FeatureLevel.COMBINED)
-                .setRetention(retention)
-                .build());
+        shard.policy(TestShard.POLICY.toBuilder().setRetention(retention).build());
         dispatch = new ShardDispatch(TestShard.ID, shard.machine, this, time, time::wallMillis);
         context = new DispatchContext(
                 (task, delayNanos) -> time.after(delayNanos, task), this::deadLetter, bufferBytes, new AtomicInteger());

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ByteBudget;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -25,6 +27,7 @@ import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
 import dev.skein.replication.shard.read.RetainedEntries;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.simulation.VirtualTimer;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.wire.SectionView;
@@ -55,9 +58,14 @@ class CandidateTest {
                 new InMemoryShardStore(),
                 index -> Optional.empty(),
                 time,
-                new ShardMetrics(new MetricRegistry()));
+                new ShardMetrics(new MetricRegistry()),
+                new IndexFiles(SHARD, ScratchPaths.next()));
         ApplyBatch batch = machine.begin();
-        ShardPolicy policy = ShardPolicy.newBuilder().setVersion(1).setEpoch(1).build();
+        ShardPolicy policy = ShardPolicy.newBuilder()
+                .setVersion(1)
+                .setEpoch(1)
+                .setFeatureLevel(FeatureLevel.SUPPORTED)
+                .build();
         batch.apply(1, 1, ShardEntry.newBuilder().setPolicy(policy).build().toByteString());
         batch.finish();
         ShardEnvironment environment = new ShardEnvironment(

@@ -36,10 +36,10 @@ final class CleanupDutyTest {
 
     @Test
     void aLowerCountTakesEffectWithoutTrafficAndFreesTheEntries() {
-        shard.policy(BOUNDED_STATE, Retention.newBuilder());
+        shard.policy(Retention.newBuilder());
         publish(3 * CleanupDuty.BUDGET);
 
-        shard.policy(BOUNDED_STATE, Retention.newBuilder().setMessagesPerChannel(1));
+        shard.policy(Retention.newBuilder().setMessagesPerChannel(1));
         shard.run(1_000);
 
         assertEquals(1, retained(ROOM));
@@ -49,23 +49,23 @@ final class CleanupDutyTest {
 
     @Test
     void aNewLeaderFinishesAPurgeAndForgetsTheChannelWithItsGap() {
-        shard.policy(FeatureLevel.DELETION, Retention.newBuilder().setForgetChannelsAfterMs(60_000));
+        shard.policy(Retention.newBuilder().setForgetChannelsAfterMs(60_000));
         publish(1_000);
         shard.remove(Removal.newBuilder().setChannel(ROOM).setFirstSerial(1).setLastSerial(1_000));
         assertEquals(0, retained(ROOM));
 
         shard.restart();
         shard.run(2_000);
-        assertEquals(Set.of('D', 'H', 'M', 'Y'), shard.rows().keySet());
+        assertEquals(Set.of('D', 'H', 'M', 'Y', 'd'), shard.rows().keySet());
         assertProposesNothing();
 
         shard.run(80_000);
-        assertEquals(Set.of('M', 'Y'), shard.rows().keySet());
+        assertEquals(Set.of('M', 'Y', 'd'), shard.rows().keySet());
     }
 
     @Test
     void aNewLeaderFindsMoreChannelsOverTheLimitThanItsBacklogHolds() {
-        shard.policy(BOUNDED_STATE, Retention.newBuilder());
+        shard.policy(Retention.newBuilder());
         for (int round = 0; round < 3; round++) {
             for (int part = 0; part < 5; part++) {
                 PublishSection.Builder section = PublishSection.newBuilder();
@@ -75,7 +75,7 @@ final class CleanupDutyTest {
                 shard.publish(section);
             }
         }
-        shard.policy(BOUNDED_STATE, Retention.newBuilder().setBytesPerChannel(1));
+        shard.policy(Retention.newBuilder().setBytesPerChannel(1));
 
         shard.restart();
         shard.run(2_000);
@@ -87,7 +87,7 @@ final class CleanupDutyTest {
 
     @Test
     void whatOnePublishLeavesOverIsTrimmedByTheTimer() {
-        shard.policy(BOUNDED_STATE, Retention.newBuilder().setMessagesPerChannel(500));
+        shard.policy(Retention.newBuilder().setMessagesPerChannel(500));
         publish(500);
         shard.run(1_000);
 
@@ -99,7 +99,7 @@ final class CleanupDutyTest {
 
     @Test
     void aRunThatCannotBeSplitIsNoWork() {
-        shard.policy(BOUNDED_STATE, Retention.newBuilder().setMessagesPerChannel(1));
+        shard.policy(Retention.newBuilder().setMessagesPerChannel(1));
         shard.publish(PublishSection.newBuilder().addChannels(messages(ROOM, 5)));
 
         assertProposesNothing();
@@ -107,7 +107,7 @@ final class CleanupDutyTest {
 
     @Test
     void aNewLeaderFinishesASweepAfterRetentionWasSwitchedOff() {
-        shard.policy(FeatureLevel.COMBINED, Retention.newBuilder().setAgeMs(60_000));
+        shard.policy(Retention.newBuilder().setAgeMs(60_000));
         publish(2_000);
         shard.run(LedShard.TICK_MILLIS);
         shard.skip(120_000);
@@ -115,7 +115,7 @@ final class CleanupDutyTest {
         shard.run(LedShard.TICK_MILLIS);
         assertTrue(shard.machine.housekeeping().isSweeping());
 
-        shard.policy(FeatureLevel.COMBINED, Retention.newBuilder());
+        shard.policy(Retention.newBuilder());
         shard.restart();
         shard.run(1_000);
 
@@ -126,7 +126,7 @@ final class CleanupDutyTest {
 
     @Test
     void underSteadyTrafficEachSweepCoversAWholePause() {
-        shard.policy(FeatureLevel.COMBINED, Retention.newBuilder().setAgeMs(2_000));
+        shard.policy(Retention.newBuilder().setAgeMs(2_000));
         int sweeps = 0;
         for (long millis = 0; millis < 30_000; millis += LedShard.TICK_MILLIS) {
             publish(50);
@@ -140,7 +140,7 @@ final class CleanupDutyTest {
 
     @Test
     void aBacklogOfOldMessagesGoesAtEveryLevel() {
-        for (int level : new int[] {INITIAL, BOUNDED_STATE, FeatureLevel.COMBINED}) {
+        for (int level : new int[] {INITIAL, BOUNDED_STATE, FeatureLevel.SUPPORTED}) {
             shard.policy(level, Retention.newBuilder());
             publish(3 * CleanupDuty.BUDGET);
             shard.skip(Duration.ofHours(1).toMillis());

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceChange;
@@ -20,6 +21,7 @@ import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.wire.Errors;
 import java.nio.ByteBuffer;
@@ -60,7 +62,8 @@ final class HostedPresenceTest {
             new InMemoryShardStore(),
             index -> Optional.empty(),
             time,
-            new ShardMetrics(new MetricRegistry()));
+            new ShardMetrics(new MetricRegistry()),
+            new IndexFiles(new ShardId("default", 0), ScratchPaths.next()));
     private final Proposer proposer =
             new Proposer(() -> new Proposed(proposed), new LogClock(time), time, ByteBudget.ofHeap(), timer, () -> 0);
     private Optional<Error> refusal = Optional.empty();

@@ -7,6 +7,7 @@ import dev.skein.core.ByteBudget;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.Retention;
@@ -22,6 +23,7 @@ import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.wire.SectionView;
@@ -56,7 +58,7 @@ final class LedShard extends ProposalLog implements AutoCloseable {
             .setEpoch(7)
             .setDedupWindowMs(600_000)
             .setPresence(Presence.newBuilder().setEnabled(true).setLeaseMs(3_000))
-            .setFeatureLevel(FeatureLevel.BOUNDED_STATE)
+            .setFeatureLevel(FeatureLevel.SUPPORTED)
             .build();
     private Proposer proposer;
     private HostedPresence presence;
@@ -71,12 +73,21 @@ final class LedShard extends ProposalLog implements AutoCloseable {
     /** A new process on the same store, which leads in the next term. */
     void restart() {
         machine = new ShardMachine(
-                ID, store, index -> Optional.empty(), new MachineTime(), new ShardMetrics(new MetricRegistry()));
+                ID,
+                store,
+                index -> Optional.empty(),
+                new MachineTime(),
+                new ShardMetrics(new MetricRegistry()),
+                new IndexFiles(ID, ScratchPaths.next()));
         proposer =
                 new Proposer(() -> this, new LogClock(time), time, ByteBudget.ofHeap(), timer, machine::logTimeMillis);
         presence = new HostedPresence(machine, proposer, time, Optional::empty, Optional::empty, () -> {});
         duties = new LeaderDuties(ID, machine, proposer, presence, time);
         proposer.open(++term);
+    }
+
+    void policy(Retention.Builder retention) {
+        policy(FeatureLevel.SUPPORTED, retention);
     }
 
     void policy(int level, Retention.Builder retention) {

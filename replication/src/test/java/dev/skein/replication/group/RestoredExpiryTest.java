@@ -3,7 +3,6 @@ package dev.skein.replication.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
@@ -21,7 +20,7 @@ class RestoredExpiryTest {
         try (LedShard shard = new LedShard(new InMemoryShardStore())) {
             shard.skip(10 * HOUR);
             long now = shard.time.wallMillis();
-            shard.policy(FeatureLevel.COMBINED, Retention.newBuilder().setAgeMs(3 * HOUR));
+            shard.policy(Retention.newBuilder().setAgeMs(3 * HOUR));
             shard.restore(ImportBatch.newBuilder()
                     .setThrough(1)
                     .addRuns(run("default:a", 1, now - 2 * HOUR))

@@ -87,8 +87,8 @@ final class SimulatedYearTest {
             if (day == UPGRADE_DAY) {
                 shard.policy(BOUNDED_STATE, retention.setForgetChannelsAfterMs(IDLE_DAYS * DAY));
             }
-            if (day >= DAYS / 2 && shard.machine.featureLevel() < FeatureLevel.COMBINED) {
-                shard.policy(FeatureLevel.COMBINED, retention);
+            if (day >= DAYS / 2 && shard.machine.featureLevel() < FeatureLevel.SUPPORTED) {
+                shard.policy(FeatureLevel.SUPPORTED, retention);
             }
             if (day > UPGRADE_DAY && random.nextInt(40) == 0) {
                 day += quietSpell();

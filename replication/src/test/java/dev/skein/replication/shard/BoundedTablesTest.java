@@ -34,8 +34,8 @@ final class BoundedTablesTest {
             .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
             .build();
 
-    private final TombstoneStore store = new TombstoneStore();
-    private final TestShard shard = TestShard.withPolicy(store);
+    private TombstoneStore store = new TombstoneStore();
+    private TestShard shard = TestShard.withPolicy(store);
 
     @Test
     void theProducerSweepNeverWalksOverItsOwnTombstones() {
@@ -51,7 +51,6 @@ final class BoundedTablesTest {
 
     @Test
     void theProducerSweepKeepsUpWithManyNewProducersPerEntry() {
-        raiseLevel();
         for (int entry = 0; entry < 50; entry++) {
             shard.now += Limits.PRODUCER_IDLE_MS_MAX + 1;
             ShardEntry.Builder sections = ShardEntry.newBuilder();
@@ -66,7 +65,6 @@ final class BoundedTablesTest {
 
     @Test
     void confirmedSequencesAreForgottenAndUnconfirmedOnesFindTheirOriginal() {
-        raiseLevel();
         shard.publish(sent(ALICE, 1, "a", "b"));
         shard.publish(sent(ALICE, 3, "c", "d"));
         shard.publish(sent(ALICE, 5, "e").setConfirmedSequence(3));
@@ -82,7 +80,6 @@ final class BoundedTablesTest {
 
     @Test
     void aSectionCannotConfirmItself() {
-        raiseLevel();
         shard.publish(sent(ALICE, 1, "a").setConfirmedSequence(-1));
 
         assertEquals(List.of(true), duplicates(shard.publish(sent(ALICE, 1, "a"))));
@@ -90,6 +87,7 @@ final class BoundedTablesTest {
 
     @Test
     void confirmationsHaveNoEffectAtLevelOneAndItsBacklogGoesAfterTheSwitch() {
+        startAtLevelOne();
         publishConfirming(1, 1_000);
         assertEquals(1_000, rows(Keys.SEQUENCES));
 
@@ -100,6 +98,7 @@ final class BoundedTablesTest {
 
     @Test
     void theSwitchDoesNotSweepAPendingBacklog() {
+        startAtLevelOne();
         for (int i = 0; i < 1_000; i++) {
             shard.publish(to(ROOM, "old"));
         }
@@ -164,7 +163,6 @@ final class BoundedTablesTest {
     }
 
     private void forgetRoomAfter(String... texts) {
-        raiseLevel();
         shard.policy(policy -> policy.setRetention(Retention.newBuilder().setForgetChannelsAfterMs(1_000)));
         shard.publish(to(ROOM, texts));
         Cleanup forget =
@@ -183,8 +181,13 @@ final class BoundedTablesTest {
         }
     }
 
+    private void startAtLevelOne() {
+        store = new TombstoneStore();
+        shard = TestShard.atLevel(store, FeatureLevel.INITIAL);
+    }
+
     private void raiseLevel() {
-        shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.BOUNDED_STATE));
+        shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.SUPPORTED));
     }
 
     private static PublishSection.Builder sent(ByteString producer, long sequence, String... texts) {

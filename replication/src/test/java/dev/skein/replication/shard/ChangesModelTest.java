@@ -16,7 +16,6 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.ChangeKinds;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +28,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,9 +40,6 @@ final class ChangesModelTest {
     private final ChangingShard room = new ChangingShard(1);
     private final TestShard shard = room.shard;
 
-    @TempDir
-    Path directory;
-
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("skein.seeds", 8));
     }
@@ -56,13 +51,13 @@ final class ChangesModelTest {
         shard.policy(policy -> policy.setRetention(Retention.newBuilder()
                 .setMessagesPerChannel(seed % 3 == 1 ? 6 : 0)
                 .setBytesPerChannel(seed % 4 == 1 ? 400 : 0)));
-        TestShard copy = room.copy(directory);
+        TestShard copy = room.shard.copy();
         for (int step = 1; step <= 300; step++) {
             shard.now += 10;
             shard.wallMillis = shard.now;
             step(random);
             room.assertFollowedBy(copy);
-            copy = step % 37 == 0 ? room.copy(directory) : copy;
+            copy = step % 37 == 0 ? room.shard.copy() : copy;
             check(shard, new Fold());
             check(copy, new Fold());
         }

@@ -16,19 +16,14 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.shard.change.GoneQueue;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class ChangesTest {
     private final ChangingShard room = new ChangingShard(1);
     private final TestShard shard = room.shard;
-
-    @TempDir
-    Path directory;
 
     @Test
     void aConditionalEditNeedsThePresentVersion() {
@@ -126,7 +121,7 @@ final class ChangesTest {
 
         room.commands.remove(range(1, 10_000));
         assertTrue(shard.machine.housekeeping().hasOrphans(new GoneQueue(), shard.now));
-        TestShard copy = room.copy(directory);
+        TestShard copy = room.shard.copy();
         assertEquals("TARGET_NOT_FOUND", room.send(change("ann", "edit", 3_001, "x")));
         assertEquals(List.of("10001@10001 new"), folded(shard, ""));
         room.cleanUp();

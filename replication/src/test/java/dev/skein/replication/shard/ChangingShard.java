@@ -22,14 +22,9 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.change.GoneQueue;
 import dev.skein.replication.shard.row.Keys;
-import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.Cursor;
-import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,7 +39,11 @@ final class ChangingShard {
     }
 
     ChangingShard(long epoch, boolean enabled) {
-        commands = new DeletingShard(epoch, FeatureLevel.COMBINED);
+        this(epoch, enabled, FeatureLevel.SUPPORTED);
+    }
+
+    ChangingShard(long epoch, boolean enabled, int level) {
+        commands = new DeletingShard(epoch, level);
         shard = commands.shard;
         shard.policy(policy -> policy.clearRetention().setChanges(enabled));
     }
@@ -143,17 +142,6 @@ final class ChangingShard {
                 .forEach(total ->
                         line.append(" " + total.getReaction() + "=" + total.getCount() + (total.getOwn() ? "*" : "")));
         return line.toString();
-    }
-
-    /** A replica that has only a snapshot of this one, and shares its log. */
-    TestShard copy(Path directory) throws IOException {
-        Path snapshot = Files.createTempDirectory(directory, "snapshot");
-        try (SnapshotTask task = shard.machine.prepareSnapshot()) {
-            task.write(snapshot, 0);
-        }
-        TestShard copy = new TestShard(new InMemoryShardStore(), shard.log);
-        assertTrue(copy.machine.loadSnapshot(snapshot));
-        return copy;
     }
 
     void assertFollowedBy(TestShard copy) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.StoredMessage;
@@ -33,7 +34,7 @@ final class ChannelReadsTest {
 
     private static final long BYTES = 1 << 20;
 
-    private final TestShard shard = TestShard.withPolicy(new InMemoryShardStore());
+    private TestShard shard = TestShard.withPolicy(new InMemoryShardStore());
 
     @Test
     void storedMessageCarriesItsPlace() {
@@ -228,7 +229,8 @@ final class ChannelReadsTest {
     }
 
     @Test
-    void aLargeSweepGoesOnWithLaterEntries() {
+    void atLevelOneALargeSweepGoesOnWithLaterEntries() {
+        shard = TestShard.atLevel(new InMemoryShardStore(), FeatureLevel.INITIAL);
         for (int i = 0; i < 600; i++) {
             shard.publish(to(ROOM, "m" + i));
         }
@@ -411,7 +413,7 @@ final class ChannelReadsTest {
     }
 
     private void trimBefore(long millis) {
-        shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(millis));
+        shard.apply(TestShard.expiry(shard.machine, millis));
     }
 
     private static HistoryGap gap(long first, long last, GapCause cause) {

@@ -21,13 +21,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link TestShard} at feature level 4, with the commands of that level. */
+/** A {@link TestShard} with retention by key, and the commands that delete and restore. */
 final class DeletingShard {
 
     final TestShard shard = new TestShard(new InMemoryShardStore());
 
     DeletingShard(long epoch) {
-        this(epoch, FeatureLevel.DELETION);
+        this(epoch, FeatureLevel.SUPPORTED);
     }
 
     DeletingShard(long epoch, int level) {

@@ -27,9 +27,9 @@ final class DeterminismTest {
     private static final int ENTRIES = 350;
 
     @Test
-    void batchingAndRestartsDoNotMatter() {
+    void batchingAndRestartsChangeNoRowAtLevelOne() {
         for (long seed = 0; seed < 25; seed++) {
-            TreeMap<Long, ByteString> log = log(seed);
+            TreeMap<Long, ByteString> log = log(RandomEntries.atLevel(seed, FeatureLevel.INITIAL));
             TestShard one = new TestShard(new InMemoryShardStore(), log);
             TestShard other = new TestShard(new InMemoryShardStore(), log);
             List<PublishOutcome> outcomes = replay(one, new Random(seed), 1, false);
@@ -42,10 +42,9 @@ final class DeterminismTest {
     }
 
     @Test
-    void deadRowsAndHousekeepingDoNotMatterFromLevelTwoOn() {
+    void deadRowsAndHousekeepingDoNotMatter() {
         for (long seed = 0; seed < 25; seed++) {
-            TreeMap<Long, ByteString> log = log(
-                    new RandomEntries(seed, seed % 2 == 0 ? 1 : 100).withPostingsFrom((int) (seed % 3) * ENTRIES / 2));
+            TreeMap<Long, ByteString> log = log(RandomEntries.ofAnyLevel(seed, ENTRIES));
             TestShard one = new TestShard(new InMemoryShardStore(), log);
             TestShard other = new TestShard(new InMemoryShardStore(), log);
             Map<Long, byte[]> written = new TreeMap<>();
@@ -66,7 +65,7 @@ final class DeterminismTest {
     @Test
     void housekeepingLeavesNoDeadRowWhateverTheRestarts() {
         for (long seed = 0; seed < 25; seed++) {
-            TestShard shard = new TestShard(new InMemoryShardStore(), log(new RandomEntries(seed, 1)));
+            TestShard shard = new TestShard(new InMemoryShardStore(), log(new RandomEntries(seed)));
             replay(shard, new Random(seed), 40, true);
             shard.machine.housekeeping().tidy();
 

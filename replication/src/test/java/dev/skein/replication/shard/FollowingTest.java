@@ -6,7 +6,6 @@ import static dev.skein.replication.shard.TestShard.to;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ShardReplica.Following;
@@ -89,7 +88,6 @@ final class FollowingTest {
     @Test
     void reportsWhatASweepHasTrimmed() {
         List<Long> trimmedThrough = new ArrayList<>();
-        shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.COMBINED));
         shard.publish(to(ROOM, "a", "b"));
         shard.publish(to(ROOM, "c"));
         shard.now++;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.ChannelPattern;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.replication.ScanEvent;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** A latest-per-key channel whose first value stays while another key changes. */
 class HolesTest {
 
-    private final DeletingShard docs = new DeletingShard(1, FeatureLevel.COMBINED);
+    private final DeletingShard docs = new DeletingShard(1);
     private final TestShard shard = docs.shard;
 
     @BeforeEach

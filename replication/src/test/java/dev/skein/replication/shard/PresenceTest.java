@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceChange;
@@ -20,7 +21,6 @@ import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.PresenceOutcome.RefusedMember;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.replication.shard.snapshot.SnapshotFile;
-import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class PresenceTest {
 
@@ -194,14 +193,21 @@ final class PresenceTest {
     }
 
     @Test
-    void membersSurviveARestartAndASnapshot(@TempDir Path directory) throws IOException {
-        assertEquals(1, snapshotVersion(directory));
+    void aSnapshotOfLevelOneKeepsItsFirstVersionWhileNobodyIsPresent() throws IOException {
+        TestShard old = TestShard.atLevel(new InMemoryShardStore(), FeatureLevel.INITIAL);
+        old.policy(policy -> policy.setPresence(shard.machine.policy().getPresence()));
+        assertEquals(1, snapshotVersion(old));
+        old.apply(ShardEntry.newBuilder().addPresence(begin(NODE).addEnters(enter("a", "ann"))));
+        assertEquals(2, snapshotVersion(old));
+        assertEquals(List.of("a:ann"), members(old.copy()));
+    }
+
+    @Test
+    void membersSurviveARestartAndASnapshot() throws IOException {
         change(begin(NODE).addEnters(enter("a", "ann")));
         shard.restart();
         assertEquals(List.of("a:ann"), members());
-        assertEquals(2, snapshotVersion(directory));
-        TestShard target = new TestShard(new InMemoryShardStore(), shard.log);
-        assertTrue(target.machine.loadSnapshot(directory));
+        TestShard target = shard.copy();
         assertEquals(shard.machine.applied(), target.machine.applied());
         assertEquals(shard.machine.holders(), target.machine.holders());
         assertEquals(List.of("a:ann"), members(target));
@@ -250,10 +256,8 @@ final class PresenceTest {
         assertEquals(MemberCounts.NONE, shard.machine.memberCounts(ROOM));
     }
 
-    private int snapshotVersion(Path directory) throws IOException {
-        try (SnapshotTask task = shard.machine.prepareSnapshot()) {
-            task.write(directory, 0);
-        }
+    private static int snapshotVersion(TestShard of) throws IOException {
+        Path directory = of.snapshot();
         try (DataInputStream in = new DataInputStream(Files.newInputStream(directory.resolve(SnapshotFile.NAME)))) {
             in.readLong();
             return in.readInt();

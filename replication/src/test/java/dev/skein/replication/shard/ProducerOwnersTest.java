@@ -7,17 +7,15 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ImportBatch;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class ProducerOwnersTest {
     private static final long SERVICE = 0;
     private static final long ANN = 1;
     private static final long EVE = 3;
 
-    private final ChangingShard room = new ChangingShard(1, false);
+    private final ChangingShard room = new ChangingShard(1, false, FeatureLevel.COMBINED);
 
     @Test
     void aUserCannotContinueOrTakeAnothersProducer() {
@@ -33,7 +31,7 @@ final class ProducerOwnersTest {
     }
 
     @Test
-    void aProducerKeepsItsSequencesThroughTheUpgrade(@TempDir Path directory) throws IOException {
+    void aProducerKeepsItsSequencesThroughTheUpgrade() throws IOException {
         // A node of an earlier release names no owner.
         assertEquals("1", send(SERVICE, 1));
         assertEquals("=1", send(ANN, 1));
@@ -41,7 +39,7 @@ final class ProducerOwnersTest {
         assertEquals("=1", send(ANN, 1));
         assertEquals("2", send(EVE, 2));
         assertEquals("3", send(ANN, 2));
-        TestShard fromSnapshot = room.copy(directory);
+        TestShard fromSnapshot = room.shard.copy();
 
         assertEquals("4", send(SERVICE, 2));
         assertEquals("=1 =3 5", send(ANN, 1) + " " + send(ANN, 2) + " " + send(ANN, 3));

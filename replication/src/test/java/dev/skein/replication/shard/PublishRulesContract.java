@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.error.v1.Error;
@@ -25,6 +26,7 @@ import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.dedup.ProducerTable;
+import dev.skein.replication.shard.index.IndexLimits;
 import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.StateBrokenException;
@@ -46,9 +48,15 @@ abstract class PublishRulesContract {
 
     abstract ShardStore newStore();
 
+    int level() {
+        return FeatureLevel.SUPPORTED;
+    }
+
     @BeforeEach
     void start() {
-        shard = TestShard.withPolicy(newStore());
+        shard = TestShard.atLevel(newStore(), level());
+        // Some tests apply tens of thousands of entries, which the small index would seal thousands of times.
+        shard.machine.indexer().configure(Runnable::run, IndexLimits.DEFAULT);
     }
 
     /** Also of channels whose names have the same hash, and of names beyond ASCII. */
@@ -124,7 +132,7 @@ abstract class PublishRulesContract {
     @Test
     void olderPolicyIsIgnored() {
         shard.policy(policy -> policy.setDedupWindowMs(5));
-        shard.policy(TestShard.POLICY);
+        shard.policy(TestShard.policyOfLevel(level()));
         assertEquals(5, shard.machine.policy().getDedupWindowMs());
     }
 

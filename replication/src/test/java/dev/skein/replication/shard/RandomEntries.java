@@ -13,7 +13,11 @@ import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Entries full of retries, duplicates, conditions and trims, from few names so that they meet. */
 public final class RandomEntries {
@@ -30,25 +34,65 @@ public final class RandomEntries {
     private int text;
     private int policies = 1;
 
-    private final int boundedFrom;
+    /** From which entry on, counted from 1, each feature level is in force. */
+    private final NavigableMap<Integer, Integer> levels = new TreeMap<>();
+
+    private final Feature feature;
+    private @Nullable RandomCommands commands;
     private int entries;
-    private int postingsFrom = Integer.MAX_VALUE;
 
-    /** At level 1. */
-    public RandomEntries(long seed) {
-        this(seed, Integer.MAX_VALUE);
+    /** A namespace cannot have both. */
+    private enum Feature {
+        NONE,
+        KEYS,
+        CHANGES
     }
 
-    /** At level 2 from an entry on, counted from 1. */
-    public RandomEntries(long seed, int boundedFrom) {
+    private RandomEntries(long seed, int level) {
         random = new Random(seed);
-        this.boundedFrom = boundedFrom;
+        feature = Feature.values()[Math.floorMod(seed, Feature.values().length)];
+        commands = new RandomCommands(
+                random,
+                IntStream.range(0, CHANNELS).mapToObj(i -> "default:c" + i).toList());
+        levels.put(1, level);
     }
 
-    /** Moves on to feature level 7 with this entry. */
-    public RandomEntries withPostingsFrom(int entry) {
-        postingsFrom = entry;
+    /** At the shipped level. */
+    public RandomEntries(long seed) {
+        this(seed, FeatureLevel.SUPPORTED);
+    }
+
+    public static RandomEntries atLevel(long seed, int level) {
+        return new RandomEntries(seed, level);
+    }
+
+    /** From level 1 through levels 2 and 6 to a last one, which has the second half of so many entries. */
+    public static RandomEntries upgrading(long seed, int entries, int lastLevel) {
+        RandomEntries upgrading = atLevel(seed, FeatureLevel.INITIAL);
+        upgrading.levels.put(entries / 6, FeatureLevel.BOUNDED_STATE);
+        upgrading.levels.put(entries / 3, FeatureLevel.CONSUMER_GROUPS);
+        upgrading.levels.put(entries / 2, lastLevel);
+        return upgrading;
+    }
+
+    /** Of five seeds, two run the shipped level, one each levels 1 and 6, and one upgrades within so many entries. */
+    public static RandomEntries ofAnyLevel(long seed, int entries) {
+        return switch (Math.floorMod(seed, 5)) {
+            case 0 -> atLevel(seed, FeatureLevel.INITIAL);
+            case 1 -> atLevel(seed, FeatureLevel.CONSUMER_GROUPS);
+            case 2 -> upgrading(seed, Math.max(12, entries), FeatureLevel.SUPPORTED);
+            default -> new RandomEntries(seed);
+        };
+    }
+
+    /** Leaves out the {@link RandomCommands}, which {@link ShardModel} does not know. */
+    RandomEntries withoutCommands() {
+        commands = null;
         return this;
+    }
+
+    private boolean hasLevel(int level) {
+        return levels.floorEntry(Math.max(1, entries)).getValue() >= level;
     }
 
     public ShardEntry next() {
@@ -63,10 +107,10 @@ public final class RandomEntries {
         if (random.nextInt(15) == 0) {
             entry.setTrimBeforeMs(time - random.nextInt(300));
         }
-        if (++entries == boundedFrom || entries == postingsFrom || policies == 1 || random.nextInt(60) == 0) {
+        if (levels.containsKey(++entries) || random.nextInt(60) == 0) {
             entry.setPolicy(policy());
         }
-        if (entries >= boundedFrom && random.nextInt(4) == 0) {
+        if (hasLevel(FeatureLevel.BOUNDED_STATE) && random.nextInt(4) == 0) {
             entry.setCleanup(cleanup());
             if (random.nextInt(3) == 0) {
                 entry.setTrimBeforeMs(time);
@@ -75,7 +119,7 @@ public final class RandomEntries {
         for (int i = random.nextInt(3) - 1; i > 0; i--) {
             entry.addPresence(presence());
         }
-        return entry.build();
+        return commands == null ? entry.build() : commands.complete(entry);
     }
 
     private Cleanup cleanup() {
@@ -84,7 +128,7 @@ public final class RandomEntries {
             cleanup.addTrimChannels("default:c" + random.nextInt(CHANNELS));
             cleanup.addForgetChannels("default:c" + random.nextInt(CHANNELS));
         }
-        if (entries > postingsFrom && random.nextBoolean()) {
+        if (hasLevel(FeatureLevel.COMBINED) && random.nextBoolean()) {
             cleanup.setExpiryWatermark(Math.max(0, entries - random.nextInt(20)))
                     .setBudget(random.nextInt(8));
         }
@@ -190,7 +234,7 @@ public final class RandomEntries {
         section.setProducer(TestShard.producer(producer));
         int mistake = random.nextInt(20) == 0 ? random.nextInt(3) - 1 : 0;
         section.setFirstSequence(Math.max(1, nextSequence[producer] + 1 + mistake));
-        if (boundedFrom != Integer.MAX_VALUE && random.nextInt(3) == 0) {
+        if (levels.lastEntry().getValue() > FeatureLevel.INITIAL && random.nextInt(3) == 0) {
             section.setConfirmedSequence(Math.max(0, nextSequence[producer] + 2 - random.nextInt(12)));
         }
         nextSequence[producer] += count(section);
@@ -212,6 +256,9 @@ public final class RandomEntries {
         if (random.nextInt(3) == 0) {
             body.setMessageId("id" + random.nextInt(25));
         }
+        if (commands != null) {
+            commands.describe(body);
+        }
         return body.build().toByteString();
     }
 
@@ -220,9 +267,13 @@ public final class RandomEntries {
         ShardPolicy.Builder policy =
                 ShardPolicy.newBuilder().setVersion(policies).setEpoch(7).setDedupWindowMs(400 / policies);
         policies++;
-        if (entries >= boundedFrom) {
-            policy.setFeatureLevel(entries >= postingsFrom ? FeatureLevel.COMBINED : FeatureLevel.BOUNDED_STATE);
+        if (hasLevel(FeatureLevel.BOUNDED_STATE)) {
+            policy.setFeatureLevel(levels.floorEntry(entries).getValue());
             policy.getRetentionBuilder().setForgetChannelsAfterMs(random.nextInt(3) * 4);
+        }
+        if (commands != null) {
+            policy.setChanges(feature == Feature.CHANGES && hasLevel(FeatureLevel.COMBINED));
+            policy.getRetentionBuilder().setLatestPerKey(feature == Feature.KEYS && hasLevel(FeatureLevel.DELETION));
         }
         policy.getPresenceBuilder().setEnabled(random.nextInt(5) > 0).setMembersMax(4);
         policy.getRetentionBuilder()

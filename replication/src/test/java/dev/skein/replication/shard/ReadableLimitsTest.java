@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Limits by count and bytes, and other counts, leave out what cannot be read. */
 final class ReadableLimitsTest {
 
-    private final DeletingShard room = new DeletingShard(1, FeatureLevel.COMBINED);
+    private final DeletingShard room = new DeletingShard(1);
     private final TestShard shard = room.shard;
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ final class ReadableLimitsTest {
         edit(old.shard, 3);
         assertEquals(List.of("kept", "v3"), old.texts());
 
-        old.shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.COMBINED));
+        old.shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.SUPPORTED));
         assertEquals(List.of("kept", "v3", "a", "b"), old.publish("a", "b").texts());
         assertEquals(List.of("v3", "a", "b", "c"), old.publish("c").texts());
     }
@@ -73,7 +73,7 @@ final class ReadableLimitsTest {
         room.publish("kept");
         edit(shard, 20);
         shard.publish(bodies(mortal("brief", 1_500)));
-        DeletingShard copy = new DeletingShard(2, FeatureLevel.COMBINED);
+        DeletingShard copy = new DeletingShard(2);
         limit(copy.shard, 3, 0);
         copy.restore(room.export(0));
         cleanUp(copy.shard);

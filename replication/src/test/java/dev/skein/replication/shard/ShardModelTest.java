@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -47,14 +48,10 @@ final class ShardModelTest {
     }
 
     @Test
-    void agreesWithTheModelAtLaterLevelsAndAcrossTheSwitches() {
+    void agreesWithTheModelAcrossUpgrades() {
         int schedules = SCHEDULES / 3;
         for (long seed = 0; seed < schedules; seed++) {
-            run(
-                    seed,
-                    ENTRIES,
-                    new RandomEntries(seed, seed % 2 == 0 ? 1 : ENTRIES / 3)
-                            .withPostingsFrom((int) (seed % 3) * ENTRIES / 2));
+            run(seed, ENTRIES, RandomEntries.upgrading(seed, ENTRIES / (1 + (int) seed % 3), FeatureLevel.SUPPORTED));
         }
         for (String kind : List.of("duplicate", "SEQUENCE_TOO_OLD", "CONDITION_FAILED", "forgotten")) {
             assertTrue(kinds.getOrDefault(kind, 0) > schedules / 10, kind + " is rare: " + kinds);
@@ -63,10 +60,11 @@ final class ShardModelTest {
 
     /** Compares so many entries of a schedule. */
     void run(long seed, int count) {
-        run(seed, count, new RandomEntries(seed));
+        run(seed, count, RandomEntries.ofAnyLevel(seed, count));
     }
 
-    private void run(long seed, int count, RandomEntries entries) {
+    private void run(long seed, int count, RandomEntries all) {
+        RandomEntries entries = all.withoutCommands();
         TreeMap<Long, ByteString> log = new TreeMap<>();
         TestShard shard = new TestShard(new InMemoryShardStore(), log);
         ShardModel model = new ShardModel();

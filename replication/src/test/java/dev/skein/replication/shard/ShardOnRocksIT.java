@@ -66,7 +66,7 @@ final class ShardOnRocksIT extends PublishRulesContract {
             TreeMap<Long, ByteString> log = new TreeMap<>();
             TestShard real = new TestShard(newStore(), log);
             TestShard twin = new TestShard(new InMemoryShardStore(), log);
-            RandomEntries entries = new RandomEntries(seed);
+            RandomEntries entries = RandomEntries.ofAnyLevel(seed, 300);
             for (long index = 1; index <= 300; index++) {
                 log.put(index, entries.next().toByteString());
                 assertEquals(twin.applyLogged(index), real.applyLogged(index));
@@ -159,7 +159,7 @@ final class ShardOnRocksIT extends PublishRulesContract {
         }
         try (RocksStore other = RocksStore.open(directory.resolve("other"))) {
             TestShard target = new TestShard(other.shardStore(TestShard.ID), source.log);
-            assertTrue(target.machine.loadSnapshot(snapshot));
+            assertTrue(target.load(source, snapshot));
             target.applyLogged(source.machine.appliedIndex());
             assertEquals(source.machine.applied(), target.machine.applied());
             assertEquals(source.dump(), target.dump());

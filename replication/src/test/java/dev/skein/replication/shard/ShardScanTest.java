@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelPattern;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
@@ -16,6 +15,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
@@ -42,7 +42,7 @@ class ShardScanTest {
     private static final ChannelPattern ROOMS = ChannelPattern.parse("default:room*");
     private static final ChannelPattern ONE = ChannelPattern.parse("default:room1");
 
-    private final DeletingShard commands = new DeletingShard(7, FeatureLevel.CONSUMER_GROUPS);
+    private final DeletingShard commands = new DeletingShard(7);
     private final TestShard shard = commands.shard;
 
     /** The channel of every message that was ever stored, by shard serial from 1. */
@@ -97,6 +97,8 @@ class ShardScanTest {
 
     @Test
     void keepsNoRecentEntriesUnwatchedOrForLongOrAfterADeletion() {
+        // With retention by key, the deleted run would leave the index.
+        shard.policy(ShardPolicy.Builder::clearRetention);
         commands.publish("unwatched");
         assertFalse(isRecent(ShardPosition.START));
         scanner().watch(ALL, new Recorder());

@@ -1,11 +1,14 @@
 package dev.skein.replication.shard;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.StoredMessage;
@@ -23,8 +26,14 @@ import dev.skein.replication.TailMessage;
 import dev.skein.replication.shard.index.IndexLimits;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.snapshot.IndexFiles;
+import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.replication.store.ShardStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -33,7 +42,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 
-/** A machine with a log of its own and a clock that stands still, for tests. Term 1 unless said otherwise. */
+/**
+ * A machine with a log of its own and a clock that stands still, for tests. Term 1 and the shipped feature level unless
+ * said otherwise.
+ */
 public final class TestShard {
 
     public static final ShardId ID = new ShardId("default", 3);
@@ -45,6 +57,7 @@ public final class TestShard {
             .setVersion(1)
             .setEpoch(EPOCH)
             .setDedupWindowMs(600_000)
+            .setFeatureLevel(FeatureLevel.SUPPORTED)
             .build();
 
     /** So small that short tests seal and merge segments. */
@@ -52,6 +65,7 @@ public final class TestShard {
 
     public final NavigableMap<Long, ByteString> log;
     public final ShardStore store;
+    public final IndexFiles files = new IndexFiles(ID, ScratchPaths.next());
     public ShardMachine machine;
     public long now = 1_000_000;
     long wallMillis;
@@ -69,9 +83,43 @@ public final class TestShard {
     }
 
     public static TestShard withPolicy(ShardStore store) {
+        return atLevel(store, FeatureLevel.SUPPORTED);
+    }
+
+    public static TestShard atLevel(ShardStore store, int level) {
         TestShard shard = new TestShard(store);
-        shard.policy(POLICY);
+        shard.policy(policyOfLevel(level));
         return shard;
+    }
+
+    /** The first release wrote no level. */
+    public static ShardPolicy policyOfLevel(int level) {
+        return POLICY.toBuilder()
+                .setFeatureLevel(level == FeatureLevel.INITIAL ? 0 : level)
+                .build();
+    }
+
+    /** Writes a snapshot into a new directory. */
+    public Path snapshot() throws IOException {
+        Path directory = Files.createDirectories(ScratchPaths.next());
+        try (SnapshotTask task = machine.prepareSnapshot()) {
+            task.write(directory, 0);
+        }
+        return directory;
+    }
+
+    /** Loads a snapshot that another replica has written, with its index files. Returns whether it was newer. */
+    public boolean load(TestShard source, Path snapshot) throws IOException {
+        Path copy = ScratchPaths.next();
+        SnapshotCopy.copy(snapshot, source.files, copy, files);
+        return machine.loadSnapshot(copy);
+    }
+
+    /** A replica that has only a snapshot of this one, and shares its log. */
+    public TestShard copy() throws IOException {
+        TestShard copy = new TestShard(new InMemoryShardStore(), log);
+        assertTrue(copy.load(this, snapshot()));
+        return copy;
     }
 
     public void restart() {
@@ -80,7 +128,8 @@ public final class TestShard {
                 store,
                 index -> Optional.ofNullable(log.get(index)),
                 clock(),
-                new ShardMetrics(new MetricRegistry()));
+                new ShardMetrics(new MetricRegistry()),
+                files);
         machine.indexer().configure(Runnable::run, SMALL_INDEX);
     }
 

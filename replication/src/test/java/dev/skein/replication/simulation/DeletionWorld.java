@@ -64,7 +64,10 @@ final class DeletionWorld implements TimeSource {
         ShardPolicy.Builder chosen = ShardPolicy.newBuilder()
                 .setVersion(1)
                 .setDedupWindowMs(Long.MAX_VALUE)
-                .setFeatureLevel(seed % 3 == 0 ? FeatureLevel.DELETION : FeatureLevel.COMBINED);
+                .setFeatureLevel(
+                        seed % 6 == 0
+                                ? FeatureLevel.DELETION
+                                : seed % 6 == 3 ? FeatureLevel.CONSUMER_GROUPS : FeatureLevel.SUPPORTED);
         chosen.getRetentionBuilder()
                 .setLatestPerKey(random.nextBoolean())
                 .setAgeMs(!isLong && random.nextInt(3) == 0 ? AGE_MILLIS : 0)

@@ -14,6 +14,7 @@ import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.SnapshotCopy;
 import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.removal.ErasureBatch;
 import dev.skein.replication.shard.removal.Redactor;
@@ -21,7 +22,6 @@ import dev.skein.replication.shard.row.ErasedBody;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.snapshot.IndexFiles;
-import dev.skein.replication.shard.snapshot.SnapshotFile;
 import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.Cursor;
 import java.io.IOException;
@@ -96,13 +96,7 @@ final class ErasingReplica {
             return;
         }
         Path next = snapshotDirectory(source.snapshotIndex);
-        Files.copy(theirs.resolve(SnapshotFile.NAME), next.resolve(SnapshotFile.NAME));
-        if (SnapshotFile.needsHeads(next)) {
-            Files.copy(theirs.resolve(SnapshotFile.HEADS), next.resolve(SnapshotFile.HEADS));
-        }
-        for (String name : files.lacking(next, source.files.namesFor(theirs))) {
-            files.add(name, Files.copy(source.files.serve(name, true), directory.resolve("copy")));
-        }
+        SnapshotCopy.copy(theirs, source.files, next, files);
         machine.loadSnapshot(next);
         replaceSnapshot(next, source.snapshotIndex);
         log.headMap(machine.oldestRetainedIndex().orElseThrow()).clear();
@@ -179,8 +173,8 @@ final class ErasingReplica {
     }
 
     private ShardMachine open() {
-        ShardMachine opened = new ShardMachine(
-                SHARD, store, index -> Optional.ofNullable(log.get(index)), time, METRICS, Optional.of(files));
+        ShardMachine opened =
+                new ShardMachine(SHARD, store, index -> Optional.ofNullable(log.get(index)), time, METRICS, files);
         opened.indexer().configure(Runnable::run, TestShard.SMALL_INDEX);
         return opened;
     }

@@ -24,7 +24,9 @@ import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.SnapshotCopy;
 import dev.skein.replication.shard.read.RetainedEntries;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.wire.Errors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,9 +62,10 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
     private final SimulatedLog log;
     private final History history;
     private final Defect defect;
-    private final Supplier<Path> directories;
+    private final Path directory;
+    private final IndexFiles files;
     private final ShardEnvironment environment;
-    private final ShardDirective directive;
+    private final Supplier<ShardDirective> directive;
     private final int applyNanosMax;
     private final Set<Proposal> pending = new LinkedHashSet<>();
 
@@ -80,6 +83,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
     private boolean snapshotting;
     private boolean installed;
     private long holdsFrom;
+    private int snapshots;
     private List<IndexRange> gaps = List.of();
     private @Nullable Snapshot snapshot;
 
@@ -90,15 +94,16 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
             SimulatedLog log,
             History history,
             Defect defect,
-            Supplier<Path> directories,
-            ShardDirective directive) {
+            Path directory,
+            Supplier<ShardDirective> directive) {
         this.node = node;
         this.time = time;
         this.random = random;
         this.log = log;
         this.history = history;
         this.defect = defect;
-        this.directories = directories;
+        this.directory = directory;
+        this.files = new IndexFiles(SHARD, directory);
         this.directive = directive;
         this.environment = new ShardEnvironment(
                 node,
@@ -277,9 +282,19 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
         if (leading == 0 && theirs.index() > applied) {
             installed = true;
             holdsFrom = theirs.index() + 1;
-            snapshot = theirs;
-            load(theirs);
+            Snapshot own = new Snapshot(nextDirectory(), files, theirs.index(), theirs.term());
+            try {
+                SnapshotCopy.copy(theirs.directory(), theirs.files(), own.directory(), files);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+            snapshot = own;
+            load(own);
         }
+    }
+
+    private Path nextDirectory() {
+        return directory.resolve("snapshot").resolve("snapshot_" + ++snapshots);
     }
 
     private void load(Snapshot from) {
@@ -320,18 +335,16 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
     }
 
     private void write(SnapshotWrite capture, long index) {
-        Path directory = directories.get();
+        Path directory = nextDirectory();
         if (random.nextInt(FAILING_EVERY) == 0) {
             fail(capture, directory.resolve("missing"));
             return;
         }
         try {
-            if (!Files.exists(directory)) {
-                Files.createDirectory(directory);
-            }
-            capture.writeTo(directory);
+            capture.writeTo(Files.createDirectories(directory));
             snapshot = new Snapshot(
                     directory,
+                    files,
                     index,
                     log.entry(index).map(SimulatedLog.Entry::term).orElse(0L));
         } catch (IOException failed) {
@@ -449,13 +462,13 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
 
     private void tickLater() {
         later((int) (TICK_MILLIS * 1_000_000), () -> {
-            shard.tick(directive);
+            shard.tick(directive.get());
             tickLater();
         });
     }
 
     private ShardMachine newMachine() {
-        return new ShardMachine(SHARD, store, this::heldEntry, time, METRICS);
+        return new ShardMachine(SHARD, store, this::heldEntry, time, METRICS, files);
     }
 
     private Optional<ByteString> heldEntry(long index) {
@@ -470,7 +483,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
     }
 
     /** A snapshot on disk. */
-    record Snapshot(Path directory, long index, long term) {}
+    record Snapshot(Path directory, IndexFiles files, long index, long term) {}
 
     /** Committed entries up to an index or Raft's next own, whichever is first. */
     private final class Entries implements CommittedEntries {

@@ -2,6 +2,7 @@ package dev.skein.replication.simulation;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.FileTree;
 import dev.skein.core.NodeId;
 import dev.skein.core.testing.History;
 import dev.skein.core.testing.VirtualTime;
@@ -17,6 +18,8 @@ import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.wire.SectionView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,10 +64,11 @@ final class SimulatedWorld {
     private final int troublesMax;
     // A long life, with many messages, has full rows and snapshots that hold such.
     private final int length;
+    private ShardPolicy policy;
     private boolean peace;
     private int troubles;
 
-    /** @param directory for snapshots; those of an earlier world are overwritten */
+    /** @param directory for snapshots; those of an earlier world are deleted */
     SimulatedWorld(long seed, Defect defect, Path directory) {
         // Neighbouring seeds give neighbouring first numbers.
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -74,8 +78,7 @@ final class SimulatedWorld {
         lossPercent = random.nextInt(25);
         troublesMax = 2 + random.nextInt(8);
         length = random.nextInt(LONG_EVERY) == 0 ? 5 : 1;
-        int[] directories = {0};
-        ShardDirective directive = new ShardDirective(policy(), List.of(), List.of(), Optional.empty(), false);
+        policy = policy(seed);
         for (int i = 0; i < REPLICAS; i++) {
             SimulatedReplica replica = new SimulatedReplica(
                     new NodeId("n" + i),
@@ -84,8 +87,8 @@ final class SimulatedWorld {
                     log,
                     history,
                     defect,
-                    () -> directory.resolve(Integer.toString(directories[0]++)),
-                    directive);
+                    emptied(directory.resolve("n" + i)),
+                    () -> new ShardDirective(policy, List.of(), List.of(), Optional.empty(), false));
             replicas.add(replica);
             CHANNELS.forEach(channel -> followers.add(new SimulatedFollower(channel, replica, history)));
         }
@@ -408,7 +411,17 @@ final class SimulatedWorld {
         return up.get(random.nextInt(up.size()));
     }
 
-    private ShardPolicy policy() {
+    private static Path emptied(Path directory) {
+        try {
+            FileTree.delete(directory);
+            return directory;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Of five schedules, two run the shipped level, one each levels 1 and 6, and one upgrades. */
+    private ShardPolicy policy(long seed) {
         ShardPolicy.Builder policy =
                 ShardPolicy.newBuilder().setVersion(1).setEpoch(0x5EED).setDedupWindowMs(600_000);
         policy.getPresenceBuilder()
@@ -417,6 +430,23 @@ final class SimulatedWorld {
         if (random.nextInt(3) == 0) {
             policy.setRetention(Retention.newBuilder().setMessagesPerChannel(2 + random.nextInt(6)));
         }
-        return policy.setFeatureLevel(deletes ? FeatureLevel.COMBINED : 0).build();
+        int oldest = deletes ? FeatureLevel.DELETION : 0;
+        if (seed % 5 == 2) {
+            time.afterMillis(random.nextInt(1_000), this::upgrade);
+        }
+        int level =
+                switch ((int) (seed % 5)) {
+                    case 0, 2 -> oldest;
+                    case 1 -> FeatureLevel.CONSUMER_GROUPS;
+                    default -> FeatureLevel.SUPPORTED;
+                };
+        return policy.setFeatureLevel(level).build();
+    }
+
+    private void upgrade() {
+        policy = policy.toBuilder()
+                .setVersion(2)
+                .setFeatureLevel(FeatureLevel.SUPPORTED)
+                .build();
     }
 }

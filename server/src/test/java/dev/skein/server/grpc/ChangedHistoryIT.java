@@ -20,7 +20,6 @@ import dev.skein.wire.ResumeTokens;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,11 +33,6 @@ class ChangedHistoryIT {
 
     private final LoopbackCluster cluster = LoopbackCluster.start(3, 2);
     private long published;
-
-    @BeforeEach
-    void enableDeletion() {
-        cluster.shard().enableDeletion();
-    }
 
     @AfterEach
     void stop() {

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceChange;
@@ -26,6 +27,7 @@ import dev.skein.replication.presence.ShardPresence;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -64,7 +66,8 @@ public final class LoopbackReplica implements ShardReplica {
                 new InMemoryShardStore(),
                 group::entry,
                 TimeSource.system(),
-                new ShardMetrics(new MetricRegistry()));
+                new ShardMetrics(new MetricRegistry()),
+                new IndexFiles(group.id(), ScratchPaths.next()));
     }
 
     /** Applies nothing while on. */

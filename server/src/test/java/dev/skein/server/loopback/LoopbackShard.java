@@ -134,22 +134,14 @@ public final class LoopbackShard implements AutoCloseable {
                         .setEpoch(EPOCH)
                         .setRetention(retention)
                         .setPresence(Presence.newBuilder().setEnabled(true))
-                        .setDedupWindowMs(600_000))));
+                        .setDedupWindowMs(600_000)
+                        .setFeatureLevel(FeatureLevel.SUPPORTED))));
     }
 
     /** Commits an entry that no publish makes. */
     public void commit(ShardEntry.Builder entry) {
         onApply(() -> append(entry));
         settle();
-    }
-
-    /** Turns on deletion. */
-    public void enableDeletion() {
-        onApply(() -> append(ShardEntry.newBuilder()
-                .setPolicy(ShardPolicy.newBuilder()
-                        .setVersion(++policyVersion)
-                        .setEpoch(EPOCH)
-                        .setFeatureLevel(FeatureLevel.DELETION))));
     }
 
     /** A client of a node that isn't there comes into a channel. */

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.testing.History;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ChannelExtent;
@@ -19,6 +20,7 @@ import dev.skein.replication.ShardReplica;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -59,7 +61,13 @@ final class SimulatedReplica implements ShardReplica {
         this.defect = defect;
         this.process = new Process(time);
         this.applyNanosMax = 1_000_000 * (1 + random.nextInt(150));
-        machine = new ShardMachine(SimulatedShard.ID, new InMemoryShardStore(), shard::entry, time, METRICS);
+        machine = new ShardMachine(
+                SimulatedShard.ID,
+                new InMemoryShardStore(),
+                shard::entry,
+                time,
+                METRICS,
+                new IndexFiles(SimulatedShard.ID, ScratchPaths.next()));
     }
 
     NodeId node() {

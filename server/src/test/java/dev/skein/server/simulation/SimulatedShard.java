@@ -2,6 +2,7 @@ package dev.skein.server.simulation;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.testing.History;
@@ -46,8 +47,11 @@ final class SimulatedShard {
         this.commitNanosMax = 1_000_000 * (2 + random.nextInt(60));
         committed.add(ShardEntry.newBuilder()
                 .setTimeMs(time.wallMillis())
-                .setPolicy(
-                        ShardPolicy.newBuilder().setVersion(1).setEpoch(EPOCH).setDedupWindowMs(600_000))
+                .setPolicy(ShardPolicy.newBuilder()
+                        .setVersion(1)
+                        .setEpoch(EPOCH)
+                        .setDedupWindowMs(600_000)
+                        .setFeatureLevel(FeatureLevel.SUPPORTED))
                 .build()
                 .toByteString());
     }

@@ -29,27 +29,26 @@ public final class StateSnapshots {
     private final HeadBase heads;
     private final ShardStore store;
     private final LoadGuard guard;
-    private final Optional<IndexUpkeep> index;
+    private final IndexUpkeep index;
     private final LongSupplier trimmedRuns;
 
     public StateSnapshots(
-            ShardId shard, ShardStore store, LoadGuard guard, Optional<IndexFiles> files, LongSupplier trimmedRuns) {
+            ShardId shard, ShardStore store, LoadGuard guard, IndexFiles files, LongSupplier trimmedRuns) {
         this.state = new SnapshotFile(shard, SnapshotSections.all());
         this.heads = new HeadBase(state);
         this.store = store;
         this.guard = guard;
-        this.index = files.map(IndexUpkeep::new);
+        this.index = new IndexUpkeep(files);
         this.trimmedRuns = trimmedRuns;
     }
 
-    /** Empty when snapshots hold the index themselves at every level. */
-    public Optional<IndexFiles> files() {
-        return index.map(IndexUpkeep::files);
+    public IndexFiles files() {
+        return index.files();
     }
 
     /** Whether another snapshot would free more space, even if nothing is applied first. */
     public boolean hasWork() {
-        return index.filter(IndexUpkeep::isUnfinished).isPresent();
+        return index.isUnfinished();
     }
 
     /**
@@ -74,20 +73,15 @@ public final class StateSnapshots {
 
     /** Deletes the index files that only earlier snapshots needed. Blocks for the disk. */
     public void deleteUnused() throws IOException {
-        if (index.isPresent()) {
-            index.get().files().deleteUnused();
-        }
+        files().deleteUnused();
     }
 
     /** Writes a view durably, and returns the entries that it needs. */
     RetainedEntries write(Path directory, StoreView view, AppliedPoint point, long raftFirstIndex) throws IOException {
-        if (index.isPresent() && Progress.of(view).hasLevel(FeatureLevel.COMBINED)) {
+        if (Progress.of(view).hasLevel(FeatureLevel.COMBINED)) {
             state.writeOverBase(
-                    directory,
-                    view,
-                    point,
-                    heads.provide(directory, requireFiles().snapshotDirectories(), view, point));
-        } else if (separateIndex(view).isPresent()) {
+                    directory, view, point, heads.provide(directory, files().snapshotDirectories(), view, point));
+        } else if (hasSeparateIndex(view)) {
             state.writeWithoutIndex(directory, view, point);
         } else {
             state.write(directory, view, point);
@@ -96,14 +90,13 @@ public final class StateSnapshots {
     }
 
     private RetainedEntries upkeep(StoreView view, long raftFirstIndex) throws IOException {
-        Optional<IndexUpkeep> upkeep = separateIndex(view);
-        return upkeep.isPresent()
-                ? upkeep.get().run(view, raftFirstIndex, trimmedRuns.getAsLong())
+        return hasSeparateIndex(view)
+                ? index.run(view, raftFirstIndex, trimmedRuns.getAsLong())
                 : RetainedEntries.of(view, Progress.of(view).index + 1);
     }
 
-    private Optional<IndexUpkeep> separateIndex(StoreView view) {
-        return index.filter(unused -> Progress.of(view).hasLevel(FeatureLevel.BOUNDED_STATE));
+    private static boolean hasSeparateIndex(StoreView view) {
+        return Progress.of(view).hasLevel(FeatureLevel.BOUNDED_STATE);
     }
 
     /** Reads all of the state file. */
@@ -123,12 +116,7 @@ public final class StateSnapshots {
                 state.load(directory, store);
             };
         }
-        IndexImport load = new IndexImport(store, requireFiles(), applied, point.index());
+        IndexImport load = new IndexImport(store, files(), applied, point.index());
         return () -> load.load(state, directory);
-    }
-
-    private IndexFiles requireFiles() throws SnapshotDamagedException {
-        return files().orElseThrow(
-                        () -> new SnapshotDamagedException("snapshot: needs index files, and there are none"));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.RandomEntries;
@@ -68,7 +69,7 @@ final class RunBlockTest {
         int taken = 0;
         for (long seed = 0; seed < SCHEDULES; seed++) {
             Random random = new Random(seed);
-            RandomEntries entries = new RandomEntries(seed);
+            RandomEntries entries = RandomEntries.atLevel(seed, FeatureLevel.INITIAL);
             TreeMap<Long, ByteString> log = new TreeMap<>();
             TestShard steady = new TestShard(new InMemoryShardStore(), log);
             TestShard forgetful = new TestShard(new InMemoryShardStore(), log);

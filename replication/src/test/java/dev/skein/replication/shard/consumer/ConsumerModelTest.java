@@ -66,8 +66,7 @@ final class ConsumerModelTest {
     @TempDir
     Path directory;
 
-    private final ConsumingShard it = new ConsumingShard(
-            FeatureLevel.CONSUMER_GROUPS, Retention.newBuilder().setMessagesPerChannel(6));
+    private ConsumingShard it;
     private final Map<String, ConsumerModel> groups = new TreeMap<>();
     private final List<Message> readable = new ArrayList<>();
     private final Map<String, Long> lastSerials = new HashMap<>();
@@ -86,6 +85,9 @@ final class ConsumerModelTest {
     @MethodSource("seeds")
     void theShardDoesWhatTheModelSays(long seed) throws IOException {
         random.setSeed(seed);
+        it = new ConsumingShard(
+                seed % 3 == 0 ? FeatureLevel.CONSUMER_GROUPS : FeatureLevel.SUPPORTED,
+                Retention.newBuilder().setMessagesPerChannel(6));
         ShardStore store = new InMemoryShardStore();
         IndexFiles files = new IndexFiles(TestShard.ID, directory);
         ShardMachine other = machine(store, files);
@@ -290,7 +292,7 @@ final class ConsumerModelTest {
                 index -> Optional.ofNullable(it.shard.log.get(index)),
                 TimeSource.system(),
                 new ShardMetrics(new MetricRegistry()),
-                Optional.of(files));
+                files);
     }
 
     /** In one batch. */

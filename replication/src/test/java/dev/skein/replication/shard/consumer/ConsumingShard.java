@@ -37,7 +37,7 @@ final class ConsumingShard {
     final TestShard shard = new TestShard(new InMemoryShardStore());
 
     ConsumingShard() {
-        this(FeatureLevel.COMBINED, Retention.newBuilder());
+        this(FeatureLevel.SUPPORTED, Retention.newBuilder());
     }
 
     ConsumingShard(int level, Retention.Builder retention) {

@@ -44,7 +44,7 @@ class PostingIndexTest {
         shard.policy(policy(FeatureLevel.CONSUMER_GROUPS, 0));
         for (int entry = 0; entry < 900; entry++) {
             if (entry == 100) {
-                shard.policy(policy(FeatureLevel.COMBINED, 0));
+                shard.policy(policy(FeatureLevel.SUPPORTED, 0));
             }
             publish(random);
             if (random.nextInt(6) == 0 && !steps.isEmpty()) {
@@ -63,7 +63,7 @@ class PostingIndexTest {
     @Test
     void aPageMayNeedSeveralWalksThroughUnsealedEntries() {
         start(IndexLimits.DEFAULT);
-        shard.policy(policy(FeatureLevel.COMBINED, 0));
+        shard.policy(policy(FeatureLevel.SUPPORTED, 0));
         List<String> texts =
                 IntStream.range(0, 1_200).mapToObj(Integer::toString).toList();
         texts.forEach(text -> shard.publish(TestShard.to(TestShard.ROOM, text)));
@@ -113,7 +113,7 @@ class PostingIndexTest {
             one = "default:" + random.nextLong();
             other = names.put(ChannelKey.of(one).checksum(), one);
         }
-        shard.policy(policy(FeatureLevel.COMBINED, 0));
+        shard.policy(policy(FeatureLevel.SUPPORTED, 0));
         for (int i = 0; i < 60; i++) {
             shard.publish(TestShard.to(one, "one").addChannels(TestShard.part(other, "other")));
         }
@@ -128,7 +128,7 @@ class PostingIndexTest {
     }
 
     private void publishMany(int messagesPerChannel, int entries) {
-        shard.policy(policy(FeatureLevel.COMBINED, messagesPerChannel));
+        shard.policy(policy(FeatureLevel.SUPPORTED, messagesPerChannel));
         shard.publish(TestShard.to(TestShard.ROOM, "stays"));
         Random random = new Random(1);
         for (int i = 0; i < entries; i++) {

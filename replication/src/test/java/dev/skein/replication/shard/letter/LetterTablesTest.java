@@ -4,7 +4,6 @@ import static dev.skein.replication.shard.TestShard.ROOM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Reason;
@@ -24,11 +23,9 @@ import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The orders of events that a running cluster rarely shows. One shard holds both the originals and the letters. */
 class LetterTablesTest {
@@ -40,7 +37,6 @@ class LetterTablesTest {
     @BeforeEach
     void keepOneMessage() {
         shard.policy(TestShard.POLICY.toBuilder()
-                .setFeatureLevel(FeatureLevel.COMBINED)
                 .setRetention(Retention.newBuilder().setMessagesPerChannel(1))
                 .build());
         shard.publish(TestShard.to(ROOM, "trimmed"));
@@ -81,16 +77,11 @@ class LetterTablesTest {
     }
 
     @Test
-    void aSnapshotCarriesPendingWork(@TempDir Path directory) throws IOException {
+    void aSnapshotCarriesPendingWork() throws IOException {
         command(LetterCommand.newBuilder().addWatch(watch(1)));
         delete(1, 1);
-        try (var snapshot = shard.machine.prepareSnapshot()) {
-            snapshot.write(directory, 1);
-        }
-        TestShard other = new TestShard(new InMemoryShardStore(), shard.log);
-        other.machine.loadSnapshot(directory);
 
-        assertEquals(List.of(1L), pending(other));
+        assertEquals(List.of(1L), pending(shard.copy()));
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -144,9 +143,7 @@ class PlacedRunsTest {
     }
 
     private void apply(ByteString... sections) {
-        shard.policy(TestShard.POLICY.toBuilder()
-                .setFeatureLevel(FeatureLevel.COMBINED)
-                .build());
+        shard.policy(TestShard.POLICY.toBuilder().build());
         UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
         Stream.of(sections).forEach(field::addLengthDelimited);
         byte[] entry = UnknownFieldSet.newBuilder()

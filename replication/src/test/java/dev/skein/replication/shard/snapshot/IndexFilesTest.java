@@ -21,6 +21,7 @@ import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.RandomEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.SnapshotCopy;
 import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.TombstoneStore;
 import dev.skein.replication.shard.read.RetainedEntries;
@@ -45,9 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Snapshots that leave the message index out, and the files that hold it. */
 class IndexFilesTest {
 
-    private static final ShardPolicy POLICY = TestShard.POLICY.toBuilder()
-            .setFeatureLevel(FeatureLevel.BOUNDED_STATE)
-            .build();
+    private static final ShardPolicy POLICY = TestShard.POLICY;
 
     @TempDir
     Path temporary;
@@ -77,7 +76,7 @@ class IndexFilesTest {
                     index -> Optional.of(log.get((int) index - 1)),
                     TimeSource.system(),
                     new ShardMetrics(new MetricRegistry()),
-                    Optional.of(files));
+                    files);
             machine.indexer().configure(Runnable::run, TestShard.SMALL_INDEX);
         }
 
@@ -114,14 +113,7 @@ class IndexFilesTest {
         /** Returns the index files that it had to copy. */
         List<String> install(Replica source) throws IOException {
             Path next = next(source.machine.appliedIndex());
-            Files.copy(source.snapshot.resolve("state"), next.resolve("state"));
-            if (SnapshotFile.needsHeads(next)) {
-                Files.copy(source.snapshot.resolve(SnapshotFile.HEADS), next.resolve(SnapshotFile.HEADS));
-            }
-            List<String> lacking = files.lacking(next, source.files.namesFor(source.snapshot));
-            for (String name : lacking) {
-                files.add(name, Files.copy(source.files.serve(name, true), directory.resolve("copy")));
-            }
+            List<String> lacking = SnapshotCopy.copy(source.snapshot, source.files, next, files);
             assertTrue(machine.loadSnapshot(next));
             replaceSnapshot(next);
             return lacking;
@@ -177,8 +169,7 @@ class IndexFilesTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void replicasThatInstallAndRebuildAgreeWithOneThatAppliedEverything(long seed) throws IOException {
-        RandomEntries entries =
-                new RandomEntries(seed, seed % 2 == 0 ? 1 : 150).withPostingsFrom((int) (seed % 4) * 600);
+        RandomEntries entries = RandomEntries.ofAnyLevel(seed, 1_600);
         Random random = new Random(seed);
         Replica reference = new Replica("reference");
         List<Replica> replicas = List.of(new Replica("a"), new Replica("b"), new Replica("c"));
@@ -224,7 +215,10 @@ class IndexFilesTest {
     void aSnapshotPassesNoTombstonesOfSequencesOrMessageIds() throws IOException {
         TombstoneStore store = new TombstoneStore();
         TestShard shard = new TestShard(store);
-        shard.policy(POLICY.toBuilder().setDedupWindowMs(10).build());
+        shard.policy(POLICY.toBuilder()
+                .setFeatureLevel(FeatureLevel.CONSUMER_GROUPS)
+                .setDedupWindowMs(10)
+                .build());
         for (int sequence = 1; sequence <= 500; sequence++) {
             shard.now += 5;
             shard.publish(TestShard.withIds(TestShard.ROOM, sequence + "=text")
@@ -245,7 +239,7 @@ class IndexFilesTest {
 
     @Test
     void aSnapshotWritesOnlyTheHeadsThatChangedUnlessTheBaseIsCorrupt() throws IOException {
-        append(ShardEntry.newBuilder().setPolicy(POLICY.toBuilder().setFeatureLevel(FeatureLevel.COMBINED)));
+        append(ShardEntry.newBuilder().setPolicy(POLICY));
         for (int i = 0; i < 500; i++) {
             append(ShardEntry.newBuilder().addSections(to("default:room" + i, "text")));
         }
@@ -274,7 +268,7 @@ class IndexFilesTest {
 
     @Test
     void featureLevelOneWritesNoIndexFiles() throws IOException {
-        Replica leader = leader(TestShard.POLICY, 100);
+        Replica leader = leader(TestShard.policyOfLevel(FeatureLevel.INITIAL), 100);
 
         assertFalse(IndexFiles.areNeededBy(leader.snapshot));
         assertFalse(Files.exists(leader.directory.resolve(IndexFiles.DIRECTORY)));

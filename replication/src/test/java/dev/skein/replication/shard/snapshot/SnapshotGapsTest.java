@@ -2,7 +2,6 @@ package dev.skein.replication.shard.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -12,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -26,11 +24,9 @@ class SnapshotGapsTest {
     /** With so many snapshots, some keep the earlier index files and others merge them. */
     @Test
     void theGapsAreExactlyTheEntriesWithoutAStoredMessage(@TempDir Path directory) throws IOException {
-        Optional<IndexFiles> files = Optional.of(new IndexFiles(TestShard.ID, directory));
+        IndexFiles files = new IndexFiles(TestShard.ID, directory);
         StateSnapshots snapshots = new StateSnapshots(TestShard.ID, shard.store, new LoadGuard(), files, () -> 0);
-        shard.policy(TestShard.POLICY.toBuilder()
-                .setFeatureLevel(FeatureLevel.COMBINED)
-                .build());
+        shard.policy(TestShard.POLICY);
         shard.publish(TestShard.to(TestShard.ROOM, "first"));
         List<Long> ephemeral = new ArrayList<>();
         Random random = new Random(1);

@@ -13,11 +13,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.ShardId;
+import dev.skein.core.testing.ScratchPaths;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.TailBatch;
+import dev.skein.replication.shard.SnapshotCopy;
 import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.StateBrokenException;
@@ -95,7 +97,7 @@ final class SnapshotTest {
             assertEquals(point, task.point());
             assertEquals(2, task.retained().from());
         }
-        target.machine.loadSnapshot(directory);
+        target.load(source, directory);
         assertEquals(point, target.machine.applied());
         assertFalse(target.texts(ROOM).contains("later"));
     }
@@ -198,6 +200,7 @@ final class SnapshotTest {
         save(source);
         FailingStore failing = new FailingStore(new InMemoryShardStore());
         TestShard broken = new TestShard(failing, source.log);
+        copyIndex(broken);
         failing.writesLeft = 1;
         assertThrows(IllegalStateException.class, () -> broken.machine.loadSnapshot(directory));
         assertThrows(StateBrokenException.class, () -> broken.machine.begin());
@@ -226,6 +229,11 @@ final class SnapshotTest {
         try (SnapshotTask task = shard.machine.prepareSnapshot()) {
             task.write(directory, 0);
         }
+        copyIndex(target);
+    }
+
+    private void copyIndex(TestShard receiver) throws IOException {
+        SnapshotCopy.copy(directory, source.files, ScratchPaths.next(), receiver.files);
     }
 
     /** Fails after some writes, as a full disk would. */
