@@ -8,7 +8,7 @@
  *
  * <p>Reading order: {@code SectionApplier} has the rules of a publish; {@code ProducerTable} and {@code MessageIdWindow} make it
  * idempotent; {@code Retention} takes messages away; {@code ChannelReader} reads them back out of the Raft log; {@code
- * SnapshotFile} is the state on its way to another replica. {@code Keys} lists the tables.
+ * SnapshotFile} is the state on its way to another replica. {@code Table} lists the tables.
  */
 @NullMarked
 package dev.skein.replication.shard;

@@ -19,7 +19,6 @@ import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
-import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.change.GoneQueue;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
@@ -153,7 +152,7 @@ final class ChangingShard {
 
     long derivedRows() {
         long rows = 0;
-        for (byte table : ChangeIndex.TABLES) {
+        for (byte table : List.of(Keys.ORIGINALS, Keys.CHANGES_BY_TARGET, Keys.CHANGES_BY_USER, Keys.GONE)) {
             try (Cursor cursor = shard.store.ascending(Keys.start(table), Keys.end(table))) {
                 while (cursor.next()) {
                     rows++;

@@ -58,7 +58,7 @@ final class DeterminismTest {
             assertEquals(outcomes, others, "seed " + seed);
             assertEquals(one.machine.applied(), other.machine.applied(), "seed " + seed);
             assertEquals(one.dump(), other.dump(), "seed " + seed);
-            assertEquals(replicatedRows(one.store), replicatedRows(other.store), "seed " + seed);
+            assertEquals(ComparableRows.replicated(one.store), ComparableRows.replicated(other.store), "seed " + seed);
         }
     }
 
@@ -84,14 +84,6 @@ final class DeterminismTest {
                 }
             }));
         }
-    }
-
-    private static List<String> replicatedRows(ShardStore store) {
-        return rows(store).stream()
-                .filter(row -> !row.startsWith("[" + Keys.ENTRIES)
-                        && !row.startsWith("[" + Keys.META)
-                        && !row.startsWith("[" + Keys.SEGMENTS))
-                .toList();
     }
 
     @Test

@@ -9,7 +9,6 @@ import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.shard.snapshot.SnapshotDamagedException;
 import dev.skein.replication.shard.snapshot.SnapshotFile;
-import dev.skein.replication.shard.snapshot.SnapshotSections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +51,7 @@ final class RowRefusalTest {
     void aSnapshotWithoutAProgressRowIsDamaged(@TempDir Path directory) throws IOException {
         // No table, and a count of no rows.
         Files.write(directory.resolve(SnapshotFile.NAME), RowsFuzzTest.sealed(new byte[9]));
-        var file = new SnapshotFile(TestShard.ID, SnapshotSections.all());
+        var file = new SnapshotFile(TestShard.ID);
         assertThrows(SnapshotDamagedException.class, () -> file.verify(directory));
     }
 
@@ -61,7 +60,7 @@ final class RowRefusalTest {
         // The table, a key of its one byte, a value of no bytes.
         byte[] rows = {Keys.META, 0, 0, 0, 1, Keys.META, 0, 0, 0, 0};
         Files.write(directory.resolve(SnapshotFile.NAME), RowsFuzzTest.sealed(rows));
-        var file = new SnapshotFile(TestShard.ID, SnapshotSections.all());
+        var file = new SnapshotFile(TestShard.ID);
         assertThrows(SnapshotDamagedException.class, () -> file.verify(directory));
     }
 }

@@ -85,9 +85,7 @@ final class ShardReplayTest {
     }
 
     private void hashRows() {
-        for (byte table : "MHPQSIXLNOCUDKJAVGFBdox".getBytes(UTF_8)) {
-            ComparableRows.of(shard.store, table).forEach(row -> rows.putString(row, UTF_8));
-        }
+        ComparableRows.replicated(shard.store).forEach(row -> rows.putString(row, UTF_8));
     }
 
     private void follow(String channel) {

@@ -22,10 +22,6 @@ import java.util.Set;
 
 /** Keeps the derived rows equal to what the labels of the readable messages say. Owned by the apply thread. */
 public record ChangeIndex(PendingWrites writes, Progress progress) {
-    /** The tables that it writes. */
-    public static final List<Byte> TABLES =
-            List.of(Keys.ORIGINALS, Keys.CHANGES_BY_TARGET, Keys.CHANGES_BY_USER, Keys.GONE);
-
     /** Adds the readable messages of a row of {@link Keys#ENTRIES}. A rebuild passes all rows in log order. */
     public void addEntry(byte[] row) {
         for (EntryRuns.Name name : EntryRuns.read(row).runs()) {

@@ -3,11 +3,11 @@ package dev.skein.replication.shard.snapshot;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
-import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.Table;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import java.io.IOException;
@@ -50,15 +50,11 @@ final class IndexImport {
     /** The progress row goes first and comes back last: a store without it is cleared at the next start. */
     void load(SnapshotFile state, Path directory) throws IOException {
         SnapshotLoad load = new SnapshotLoad(store, Progress.of(store).erases() ? applied : 0);
-        load.remove(Keys.meta());
-        for (byte table : SnapshotSections.withoutIndex(SnapshotSections.ALL)) {
-            remove(load, Keys.start(table), Keys.end(table));
+        for (Table table : Table.values()) {
+            if (table.isClearedByLoad()) {
+                remove(load, Keys.start(table.key()), Keys.end(table.key()));
+            }
         }
-        SnapshotSections.DELETION.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
-        SnapshotSections.CONSUMERS.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
-        List.of(Keys.LETTERS, Keys.HOLES, Keys.ID_BLOCKS, Keys.SPILLED_IDS, Keys.SPILLED_BLOCKS)
-                .forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
-        ChangeIndex.TABLES.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         load.writeChunk();
         state.read(directory, load);
         load.writeChunk();

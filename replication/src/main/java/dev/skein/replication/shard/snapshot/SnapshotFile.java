@@ -14,6 +14,7 @@ import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.shard.row.Table;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
@@ -31,6 +32,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -42,7 +44,7 @@ import java.util.zip.CheckedOutputStream;
  *
  * <p>The checksum is checked over the whole file before a single field is believed.
  */
-public record SnapshotFile(ShardId shard, SnapshotSections sections) {
+public record SnapshotFile(ShardId shard) {
 
     public static final String NAME = "state";
 
@@ -66,7 +68,7 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
                 directory.resolve(NAME),
                 point,
                 hasPresence(view) ? VERSION : VERSION_WITHOUT_PRESENCE,
-                out -> writeTables(out, view, sections.tables()));
+                out -> writeTables(out, view, table -> true));
     }
 
     /** Leaves the message index out. */
@@ -75,7 +77,7 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
                 directory.resolve(NAME),
                 point,
                 VERSION_WITHOUT_INDEX,
-                out -> writeTables(out, view, SnapshotSections.withoutIndex(sections.tables())));
+                out -> writeTables(out, view, table -> table.kind() != Table.Kind.INDEX));
     }
 
     /** Writes {@link #HEADS}, and returns the number of its rows. */
@@ -91,9 +93,7 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
     /** Leaves out the message index, and the heads that {@link #HEADS} has. */
     void writeOverBase(Path directory, StoreView view, AppliedPoint point, HeadBase.Changes changes)
             throws IOException {
-        List<Byte> tables = SnapshotSections.withoutIndex(sections.tables()).stream()
-                .filter(table -> table != Keys.HEADS)
-                .toList();
+        Predicate<Table> tables = table -> table.kind() != Table.Kind.INDEX && table != Table.HEADS;
         write(directory.resolve(NAME), point, VERSION_WITH_BASE, out -> {
             out.writeLong(changes.baseIndex());
             return writeTables(out, view, tables) + writeTable(out, Keys.HEADS, rows -> changes.forEach(view, rows));

@@ -1,15 +1,16 @@
 package dev.skein.replication.shard.snapshot;
 
-import dev.skein.core.FeatureLevel;
-import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.Mutation;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.shard.row.Table;
 import dev.skein.replication.shard.snapshot.SnapshotFile.SnapshotRows;
 import dev.skein.replication.store.StoreView;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.List;
+import java.util.EnumSet;
+import java.util.function.Predicate;
 
 /** The tables of a {@link SnapshotFile}: each is its byte, its rows, a 0 and their count. */
 final class SnapshotTables {
@@ -28,30 +29,28 @@ final class SnapshotTables {
 
     private SnapshotTables() {}
 
-    static long writeTables(DataOutputStream out, StoreView view, List<Byte> tables) throws IOException {
-        long rows = writeTable(out, view, Keys.META);
-        for (byte table : tables) {
-            rows += writeTable(out, view, table);
-        }
+    /** Writes those of the wanted tables that a snapshot of this state has. */
+    static long writeTables(DataOutputStream out, StoreView view, Predicate<Table> wanted) throws IOException {
         Progress progress = Progress.of(view);
-        if (progress.erases() || !progress.ancestors.isEmpty()) {
-            for (byte table : SnapshotSections.DELETION) {
-                rows += writeTable(out, view, table);
-            }
-        }
-        if (progress.hasLevel(FeatureLevel.CONSUMER_GROUPS)) {
-            for (byte table : SnapshotSections.CONSUMERS) {
-                rows += writeTable(out, view, table);
-            }
-        }
-        if (progress.hasLevel(FeatureLevel.COMBINED)) {
-            rows += writeTable(out, view, Keys.LETTERS);
-            rows += writeTable(out, view, Keys.HOLES);
-            if (tables.contains(Keys.MESSAGE_IDS)) {
-                rows += writeTable(out, view, Keys.ID_BLOCKS);
+        long rows = 0;
+        for (Table table : Table.values()) {
+            if (table.isInSnapshot(progress) && wanted.test(table) && !isLeftOutByMutation(table)) {
+                rows += writeTable(out, view, table.key());
             }
         }
         return rows;
+    }
+
+    private static boolean isLeftOutByMutation(Table table) {
+        return Mutation.SNAPSHOT_WITHOUT_DEDUP.isOn()
+                && EnumSet.of(
+                                Table.PRODUCERS,
+                                Table.PRODUCER_CHECKS,
+                                Table.SEQUENCES,
+                                Table.MESSAGE_IDS,
+                                Table.ID_EXPIRY,
+                                Table.ID_BLOCKS)
+                        .contains(table);
     }
 
     static long writeTable(DataOutputStream out, StoreView view, byte table) throws IOException {

@@ -34,7 +34,7 @@ public final class StateSnapshots {
 
     public StateSnapshots(
             ShardId shard, ShardStore store, LoadGuard guard, IndexFiles files, LongSupplier trimmedRuns) {
-        this.state = new SnapshotFile(shard, SnapshotSections.all());
+        this.state = new SnapshotFile(shard);
         this.heads = new HeadBase(state);
         this.store = store;
         this.guard = guard;

@@ -18,6 +18,7 @@ import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.ApplyBatch;
+import dev.skein.replication.shard.ComparableRows;
 import dev.skein.replication.shard.RandomEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
@@ -191,9 +192,7 @@ class IndexFilesTest {
             for (Replica replica : List.of(source, behind)) {
                 assertEquals(reference.machine.applied(), replica.machine.applied(), "round " + round);
                 assertEquals(reference.dump(), replica.dump(), "round " + round);
-                for (byte table : SnapshotSections.withoutIndex(SnapshotSections.ALL)) {
-                    assertEquals(reference.rows(table), replica.rows(table), "table " + (char) table);
-                }
+                assertEquals(ComparableRows.replicated(reference.store), ComparableRows.replicated(replica.store));
                 assertTrue(replica.rows(Keys.RUNS) <= reference.rows(Keys.RUNS), "round " + round);
             }
         }

@@ -181,8 +181,7 @@ final class SnapshotTest {
 
     @Test
     void snapshotOfAnotherShardIsRefused() throws IOException {
-        new SnapshotFile(new ShardId("default", 4), SnapshotSections.all())
-                .write(directory, source.store.view(), source.machine.applied());
+        new SnapshotFile(new ShardId("default", 4)).write(directory, source.store.view(), source.machine.applied());
         assertThrows(SnapshotDamagedException.class, () -> target.machine.loadSnapshot(directory));
     }
 
@@ -191,7 +190,7 @@ final class SnapshotTest {
         AppliedPoint point = source.machine.applied();
         AppliedPoint other = new AppliedPoint(
                 point.index(), point.term(), point.digest() + 1, point.logTimeMillis(), point.shardSerial());
-        new SnapshotFile(TestShard.ID, SnapshotSections.all()).write(directory, source.store.view(), other);
+        new SnapshotFile(TestShard.ID).write(directory, source.store.view(), other);
         assertThrows(SnapshotDamagedException.class, () -> target.machine.loadSnapshot(directory));
     }
 
@@ -212,17 +211,6 @@ final class SnapshotTest {
         assertEquals(List.of(), broken.dump());
         assertTrue(broken.machine.loadSnapshot(directory));
         assertEquals(source.dump(), broken.dump());
-    }
-
-    @Test
-    void snapshotWithoutDedupForgetsRetries() throws IOException {
-        SnapshotSections mutated = new SnapshotSections(SnapshotSections.MESSAGES);
-        try (StoreView view = source.store.view()) {
-            new SnapshotFile(TestShard.ID, mutated).write(directory, view, source.machine.applied());
-        }
-        target.machine.loadSnapshot(directory);
-        assertEquals(source.dump(), target.dump());
-        assertEquals(List.of(23L, 24L), serials(target.publish(from(ALICE, 1, "a", "b"))));
     }
 
     private void save(TestShard shard) throws IOException {
