@@ -50,7 +50,7 @@ public final class ApplyBatch {
             command = state.commandOutcome;
             machine.points().applied(previous, index, state.progress.digest.value());
             machine.metrics().applied(outcomes);
-            machine.scanner().applied(index, state.tails.size());
+            machine.scanner().applied(index, state.tails.slices.size());
             changed = true;
             return outcomes;
         } catch (InvalidProtocolBufferException e) {

@@ -16,6 +16,7 @@ import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.channel.RemovalCause;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.Slice;
@@ -59,7 +60,8 @@ record ImportApplier(
                     .forEach(state -> runs.extend(state.getChannel(), state.getLastSerial(), state.getTrimmedTimeMs()));
             runs.endEntry();
             if (batch.getSupersede()) {
-                keyed.forEach(each -> deletions.supersede(each.channel(), each.key(), each.serial()));
+                keyed.forEach(
+                        each -> deletions.supersede(each.channel(), each.key(), each.serial(), RemovalCause.RESTORED));
             } else {
                 keyed.forEach(each -> deletions.restoreKey(each.channel(), each.key(), each.serial()));
             }
@@ -183,7 +185,7 @@ record ImportApplier(
     private void hide(String channel, HistoryGap gap, long lastSerial) {
         long last = Math.min(gap.getLastSerial(), lastSerial);
         if (gap.getFirstSerial() <= last) {
-            deletions.hide(channel, Gaps.of(gap.getFirstSerial(), last, gap.getCause()));
+            deletions.hide(channel, Gaps.of(gap.getFirstSerial(), last, gap.getCause()), RemovalCause.RESTORED);
         }
     }
 

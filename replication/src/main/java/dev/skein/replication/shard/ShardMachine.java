@@ -20,7 +20,6 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ListedChannel;
 import dev.skein.replication.Mutation;
-import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
 import dev.skein.replication.ShardReplica.Following;
@@ -461,6 +460,8 @@ public final class ShardMachine implements AutoCloseable {
     /** Writes a batch, shows it and delivers it. */
     void publish(ShardState batch) {
         List<Followers.Delivery> deliveries;
+        TailEvents tails = batch.tails;
+        boolean breaksTails = tails.broken;
         synchronized (followers.lock()) {
             try (Timer.Context timed = metrics.writing()) {
                 markLevel.accept(batch.progress.policy.getFeatureLevel());
@@ -476,14 +477,11 @@ public final class ShardMachine implements AutoCloseable {
                 throw e;
             }
             show();
-            deliveries = batch.breaksTails ? List.of() : followers.pick(batch.tails, batch.tailGaps, trimmed.batch());
-            batch.tailGaps.forEach(each -> scanner.removed(each.channel(), each.gap()));
-            batch.tails.clear();
-            batch.tailGaps.clear();
-            trimmed.batch().clear();
+            deliveries = breaksTails ? List.of() : followers.pick(tails.slices, tails.gaps, tails.trimmed);
+            tails.gaps.forEach(each -> scanner.removed(each.channel(), each.gap()));
+            tails.clear();
         }
-        if (batch.breaksTails) {
-            batch.breaksTails = false;
+        if (breaksTails) {
             scanner.loseAll();
             followers.loseAll();
         }
@@ -512,7 +510,6 @@ public final class ShardMachine implements AutoCloseable {
 
     /** After the state was replaced as a whole. */
     private void restart() {
-        trimmed.batch().clear();
         state = new ShardState(store, trimmed);
         markLevel.accept(state.progress.policy.getFeatureLevel());
         state.loaded();
@@ -532,16 +529,8 @@ public final class ShardMachine implements AutoCloseable {
         holders = state.presence.holders();
         trimmed.show();
         housekeeping.show(state);
-        long outdated = state.tailGaps.isEmpty() ? trimmed.batch().lastShardSerial() : state.progress.shardSerial;
-        scanner.show(state.progress, state.tails, !state.breaksTails && !hasDeleted(), outdated);
-    }
-
-    private boolean hasDeleted() {
-        for (TailGap each : state.tailGaps) {
-            if (!RemovalGrace.appliesTo(each.gap().getCause())) {
-                return true;
-            }
-        }
-        return false;
+        TailEvents tails = state.tails;
+        long outdated = tails.gaps.isEmpty() ? tails.trimmed.lastShardSerial() : state.progress.shardSerial;
+        scanner.show(state.progress, tails.slices, !tails.broken && !tails.hasDeletion(), outdated);
     }
 }

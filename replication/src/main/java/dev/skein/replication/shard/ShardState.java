@@ -1,16 +1,12 @@
 package dev.skein.replication.shard;
 
-import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.skein.proto.client.v1.GapCause;
-import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
-import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.TailMessage;
@@ -23,7 +19,9 @@ import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.DeadEntries;
 import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Expiry;
-import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.KeyTable;
+import dev.skein.replication.shard.channel.RemovalCause;
+import dev.skein.replication.shard.channel.RemovalDispatcher;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Retention;
 import dev.skein.replication.shard.channel.Slice;
@@ -44,7 +42,6 @@ import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.Refusals;
 import dev.skein.replication.store.ShardStore;
-import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import java.util.ArrayList;
@@ -69,14 +66,7 @@ final class ShardState {
 
     final Progress progress;
 
-    /** The batch's new messages, in order. They refer to the entries' bytes; nothing is copied yet. */
-    final List<TailSlice> tails = new ArrayList<>();
-
-    /** What the batch has deleted or superseded, in order. */
-    final List<TailGap> tailGaps = new ArrayList<>();
-
-    /** Whether the batch has changed channels in a way that their followers can't be told. */
-    boolean breaksTails;
+    final TailEvents tails = new TailEvents();
 
     /** What became of the last entry, if it deletes or restores messages. */
     @Nullable
@@ -92,7 +82,7 @@ final class ShardState {
     private final SectionApplier sections;
     private final ErasureJournal journal;
     private final Deletions deletions;
-    private final RecentRemovals removals;
+    private final RemovalApplier removals;
     private final ImportApplier imports;
     private final LetterTables letters;
     private final ChangeApplier changes;
@@ -119,14 +109,13 @@ final class ShardState {
         ids = new MessageIdWindow(store, writes, progress);
         dead = new DeadEntries(writes, progress, channels);
         journal = new ErasureJournal(writes, progress);
-        retention = new Retention(writes, progress, channels, dead, totals, journal);
+        RemovalDispatcher dispatcher = new RemovalDispatcher(new KeyTable(writes, progress), dead, journal, totals);
+        retention = new Retention(writes, progress, channels, dispatcher);
         expiry = new Expiry(writes, progress, channels, retention);
-        deletions = new Deletions(writes, progress, channels, retention, dead, journal);
-        removals = new RecentRemovals(writes, progress);
+        deletions = new Deletions(writes, progress, channels, retention, dispatcher);
         consumers = new ConsumerTable(writes, progress);
         ChangeIndex labelled = new ChangeIndex(writes, progress);
-        changes = new ChangeApplier(labelled, channels, deletions, this::hidden);
-        channels.onLabelsRemoved(changes);
+        changes = new ChangeApplier(labelled, channels, deletions);
         imports = new ImportApplier(
                 progress,
                 channels,
@@ -136,10 +125,11 @@ final class ShardState {
                 journal,
                 consumers,
                 labelled);
-        sections = new SectionApplier(progress, channels, producers, ids, changes, tails);
-        letters = new LetterTables(writes, progress, channels, this::hide, section -> sections.apply(section, 0));
+        sections = new SectionApplier(progress, channels, producers, ids, changes, tails.slices);
+        letters = new LetterTables(writes, progress, channels, deletions, section -> sections.apply(section, 0));
+        removals = new RemovalApplier(writes, progress, channels, deletions, letters);
         presence = new PresenceTable(writes, progress, store);
-        retention.onTrim(consumers::trimmed, consumers::hasGroups);
+        dispatcher.tell(changes, letters, consumers, tails);
     }
 
     /**
@@ -155,7 +145,7 @@ final class ShardState {
         if (entry.policy() != null) {
             adopt(entry.policy());
         }
-        breaksTails |= progress.beginEpoch(entry.newEpoch());
+        tails.broken |= progress.beginEpoch(entry.newEpoch());
         consumerOutcomes = entry.consumers().isEmpty()
                 ? List.of()
                 : entry.consumers().stream().map(consumers::apply).toList();
@@ -186,24 +176,24 @@ final class ShardState {
         List<PublishOutcome> outcomes = new ArrayList<>(entry.sections());
         EntryLayout layout = new EntryLayout(entry);
         locator = layout;
-        int firstSlice = tails.size();
+        int firstSlice = tails.slices.size();
         long ifAllStored = progress.shardSerial;
         for (int i = 0; i < entry.sections(); i++) {
             SectionView section = entry.section(i);
             layout.add(section);
             ifAllStored += section.messages();
-            int before = tails.size();
+            int before = tails.slices.size();
             outcomes.add(sections.apply(section, i));
             if (progress.policy.getChanges() && !section.ephemeral()) {
-                label(tails.subList(before, tails.size()), i);
+                label(tails.slices.subList(before, tails.slices.size()), i);
             }
         }
         if (progress.erases()) {
             if (progress.shardSerial != ifAllStored) {
                 journal.entry(progress.index);
             }
-            for (int i = firstSlice; i < tails.size(); i++) {
-                inspect(tails.get(i));
+            for (int i = firstSlice; i < tails.slices.size(); i++) {
+                inspect(tails.slices.get(i));
             }
         }
         return outcomes;
@@ -214,13 +204,6 @@ final class ShardState {
         for (TailSlice tail : stored) {
             Slice slice = new Slice(section, tail.ordinal(), tail.count(), tail.shardSerial());
             changes.stored(tail.channel(), tail.section(), slice.at(locator.locate(slice)), tail.serial());
-        }
-    }
-
-    private void hidden(String channel, HistoryGap gap, boolean byRetention) {
-        tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
-        if (!byRetention) {
-            letters.hidden(channel, gap);
         }
     }
 
@@ -238,16 +221,9 @@ final class ShardState {
             ByteString key = keyed ? MessageFields.key(section, ordinal, reader) : ByteString.EMPTY;
             if (!key.isEmpty()) {
                 letters.keyed(slice.channel(), key, slice.serial() + i);
-                deletions
-                        .supersede(slice.channel().toString(), key, slice.serial() + i)
-                        .ifPresent(gap -> tailGaps.add(new TailGap(slice.channel(), gap, tails.size())));
+                deletions.supersede(slice.channel().toString(), key, slice.serial() + i, RemovalCause.SUPERSEDED);
             }
         }
-    }
-
-    private void hide(String channel, HistoryGap gap) {
-        deletions.hide(channel, gap);
-        tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
     }
 
     /** Null for an entry that is no deletion, restore or command about dead letters. */
@@ -266,7 +242,7 @@ final class ShardState {
             long before = progress.importedThrough;
             CommandOutcome outcome = imports.apply(batch, entry);
             if (progress.importedThrough != before) {
-                breaksTails = true;
+                tails.broken = true;
                 letters.imported(batch, entry);
             }
             return outcome;
@@ -275,38 +251,14 @@ final class ShardState {
     }
 
     private CommandOutcome remove(Removal removal, EntryView entry) throws InvalidProtocolBufferException {
-        String channel = removal.getChannel();
-        ChannelHead head = channels.head(channel);
-        Optional<CommandOutcome> settled = removals.find(removal)
-                .<CommandOutcome>map(first -> new CommandOutcome.Removed(
-                        first.toBuilder().setDuplicate(true).build()))
-                .or(() -> RemovalRules.refusal(removal, writes, progress, head).map(CommandOutcome.Refused::new));
-        if (settled.isPresent()) {
-            if (entry.sections() > 0) {
-                journal.entry(progress.index);
-            }
-            return settled.get();
+        Optional<CommandOutcome> settled = removals.settled(removal);
+        if (settled.isEmpty()) {
+            return removals.apply(removal, () -> publish(entry));
         }
-        letters.removed(removal);
-        RemovalResult.Builder result = RemovalRules.resolve(removal, writes, progress, head);
-        // Memory may still hold trimmed messages for subscribers that keep up, so a deletion reports those too.
-        long trimmed = UnsignedLongs.min(removal.getLastSerial(), head.firstSerial - 1);
-        long last = Math.max(trimmed, result.getLastSerial());
-        if (result.getLastSerial() != 0) {
-            deletions.hide(channel, Gaps.of(result.getFirstSerial(), last, GapCause.GAP_CAUSE_DELETED));
+        if (entry.sections() > 0) {
+            journal.entry(progress.index);
         }
-        if (removal.getFirstSerial() <= last) {
-            HistoryGap gap = Gaps.of(removal.getFirstSerial(), last, GapCause.GAP_CAUSE_DELETED);
-            tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
-        }
-        for (PublishOutcome notice : publish(entry)) {
-            if (notice instanceof PublishOutcome.Accepted accepted) {
-                result.setNoticeSerial(accepted.receipts().get(0).getSerial());
-            }
-        }
-        removals.remember(removal, result.build());
-        progress.digest.add(result.getMessages());
-        return new CommandOutcome.Removed(result.build());
+        return settled.get();
     }
 
     /** Writes the batch. */

@@ -7,7 +7,8 @@
  * only the store and the last published {@link dev.skein.replication.shard.row.AppliedPoint}.
  *
  * <p>Reading order: {@code SectionApplier} has the rules of a publish; {@code ProducerTable} and {@code MessageIdWindow} make it
- * idempotent; {@code Retention} takes messages away; {@code ChannelReader} reads them back out of the Raft log; {@code
+ * idempotent; {@code Retention} and {@code Deletions} take messages away, and report that through
+ * {@code RemovalDispatcher}; {@code ChannelReader} reads them back out of the Raft log; {@code
  * SnapshotFile} is the state on its way to another replica. {@code Table} lists the tables.
  */
 @NullMarked

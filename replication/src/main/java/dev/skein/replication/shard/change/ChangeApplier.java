@@ -15,11 +15,13 @@ import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Label;
-import dev.skein.replication.shard.channel.LabelListener;
 import dev.skein.replication.shard.channel.ReadableMessages;
+import dev.skein.replication.shard.channel.RemovalCause;
+import dev.skein.replication.shard.channel.RemovalListener;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.channel.Slice;
+import dev.skein.replication.shard.channel.TrimmedRun;
 import dev.skein.replication.shard.dedup.Publication;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
@@ -36,33 +38,25 @@ import org.jspecify.annotations.Nullable;
  * messages that are gone. Those of a deleted message go in the same entry, as far as a budget allows. The leader's
  * cleanup names the others from the {@link GoneQueue}. Owned by the apply thread.
  */
-public final class ChangeApplier implements LabelListener {
+public final class ChangeApplier implements RemovalListener {
     private final PendingWrites writes;
     private final Progress progress;
     private final ChannelTable channels;
     private final Deletions deletions;
     private final ChangeIndex index;
-    private final GapListener listener;
 
     // Of the present entry.
     private final List<Deleted> deleted = new ArrayList<>();
     private final List<GoneMessage> gone = new ArrayList<>();
 
-    /** Is told of each gap that this class makes. */
-    public interface GapListener {
-        /** @param byRetention whether it holds the changes of a trimmed message */
-        void hidden(String channel, HistoryGap gap, boolean byRetention);
-    }
-
     private record Deleted(String channel, Located message) {}
 
-    public ChangeApplier(ChangeIndex index, ChannelTable channels, Deletions deletions, GapListener listener) {
+    public ChangeApplier(ChangeIndex index, ChannelTable channels, Deletions deletions) {
         this.writes = index.writes();
         this.progress = index.progress();
         this.channels = channels;
         this.deletions = deletions;
         this.index = index;
-        this.listener = listener;
     }
 
     /** A refusal, or the receipt of an earlier change with the same effect. Null if the change is to be stored. */
@@ -94,7 +88,22 @@ public final class ChangeApplier implements LabelListener {
     }
 
     @Override
-    public void hiding(ChannelHead head, long first, long last) {
+    public void beforeHide(ChannelHead head, long first, long last, RemovalCause cause) {
+        boolean hasRows =
+                switch (cause) {
+                    case DELETED, EXPIRED, LETTER_ENDED, RESTORED -> head.hasLabels();
+                    // This class has removed the rows already.
+                    case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL -> false;
+                    // A namespace with changes has no retention by key.
+                    case SUPERSEDED -> false;
+                };
+        if (hasRows) {
+            removeRows(head, first, last);
+        }
+    }
+
+    /** All runs of the range are indexed. */
+    private void removeRows(ChannelHead head, long first, long last) {
         long from = Math.max(first, Math.max(head.firstLabelled(), head.firstReadable()));
         if (from > last) {
             return;
@@ -113,14 +122,17 @@ public final class ChangeApplier implements LabelListener {
 
     /** Replicas may differ in the rows of a purged run, so its changes are left to the leader. */
     @Override
-    public void trimmed(ChannelHead head, Run run) {
-        index.remove(head, Located.of(run, run.firstSerial(), run.lastSerial()), true);
+    public void trimmed(ChannelHead head, TrimmedRun trimmed) {
+        if (head.hasLabels()) {
+            Run run = trimmed.decoded();
+            index.remove(head, Located.of(run, run.firstSerial(), run.lastSerial()), true);
+        }
     }
 
     /** Hides what the entry has deleted, and the changes of the messages that its cleanup names. Its runs must be indexed. */
     public void endEntry(@Nullable Cleanup cleanup) {
         for (Deleted each : deleted) {
-            hide(channels.head(each.channel), List.of(each.message), false);
+            hide(channels.head(each.channel), List.of(each.message), RemovalCause.DELETED_BY_CHANGE);
         }
         deleted.clear();
         removeChanges(gone, Limits.REVISIONS_MAX, false);
@@ -159,11 +171,11 @@ public final class ChangeApplier implements LabelListener {
         }
         changes.sort(Comparator.comparingLong(Located::serial));
         changes.forEach(change -> index.drop(rows, change));
-        boolean byRetention = isTrimmed(head, target);
+        RemovalCause cause = isTrimmed(head, target) ? RemovalCause.WITH_TRIMMED_ORIGINAL : RemovalCause.WITH_ORIGINAL;
         for (int from = 0, to = 1; to <= changes.size(); to++) {
             if (to == changes.size()
                     || changes.get(to).serial() != changes.get(to - 1).serial() + 1) {
-                hide(head, changes.subList(from, to), byRetention);
+                hide(head, changes.subList(from, to), cause);
                 from = to;
             }
         }
@@ -176,15 +188,10 @@ public final class ChangeApplier implements LabelListener {
                         .allMatch(gap -> gap.getCause() == GapCause.GAP_CAUSE_RETENTION);
     }
 
-    /** The cause is always a deletion: readers take the other causes for a loss, and start again. */
-    private void hide(ChannelHead head, List<Located> adjacent, boolean byRetention) {
+    /** Readers are always told of a deletion: they take the other causes for a loss, and start again. */
+    private void hide(ChannelHead head, List<Located> adjacent, RemovalCause cause) {
         Located first = adjacent.get(0);
         HistoryGap gap = Gaps.of(first.serial(), first.serial() + adjacent.size() - 1, GapCause.GAP_CAUSE_DELETED);
-        deletions.hideLabelled(
-                head,
-                gap,
-                Lists.transform(adjacent, Located::index),
-                first.label().isChange());
-        listener.hidden(head.channel(), gap, byRetention);
+        deletions.hideLabelled(head, gap, Lists.transform(adjacent, Located::index), cause);
     }
 }

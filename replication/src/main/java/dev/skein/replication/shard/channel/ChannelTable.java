@@ -45,7 +45,6 @@ public final class ChannelTable {
     private final PendingWrites writes;
     private final Progress progress;
     final GapTable gaps;
-    LabelListener labels = LabelListener.NONE;
     private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(this::recentMax, this::stored);
 
     /** The entry's runs, one for each channel. */
@@ -180,11 +179,6 @@ public final class ChannelTable {
         head.marks = head.marks.withLabelAt(serial);
     }
 
-    /** Sets the only listener. */
-    public void onLabelsRemoved(LabelListener listener) {
-        labels = listener;
-    }
-
     /** Indexes the entry's messages; returns the channels that got some. */
     public List<ChannelHead> endEntry(SliceLocator locator) {
         if (!isCheapToDecode()) {
@@ -227,12 +221,9 @@ public final class ChannelTable {
     /** Takes the oldest run away from its channel. */
     void trim(ChannelHead head, Run run) {
         trim(head, run.lastSerial(), run.bytes(), run.index(), run.timeMillis());
-        if (head.hasLabels()) {
-            labels.trimmed(head, run);
-        }
     }
 
-    /** The same by the run's numbers, without regard to labels. */
+    /** The same by the run's numbers. */
     void trim(ChannelHead head, long lastSerial, long bytes, long index, long timeMillis) {
         takeOldest(head);
         head.firstSerial = lastSerial + 1;

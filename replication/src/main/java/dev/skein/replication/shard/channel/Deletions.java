@@ -3,12 +3,10 @@ package dev.skein.replication.shard.channel;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
-import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,8 +21,7 @@ public final class Deletions {
     private final PendingWrites writes;
     private final ChannelTable channels;
     private final Retention retention;
-    private final DeadEntries dead;
-    private final ErasureJournal journal;
+    private final RemovalDispatcher removals;
     private final GapTable gaps;
     private final KeyTable keys;
     private final HoleTable holes;
@@ -37,50 +34,61 @@ public final class Deletions {
             Progress progress,
             ChannelTable channels,
             Retention retention,
-            DeadEntries dead,
-            ErasureJournal journal) {
+            RemovalDispatcher removals) {
         this.writes = writes;
         this.channels = channels;
         this.retention = retention;
-        this.dead = dead;
-        this.journal = journal;
+        this.removals = removals;
         this.holes = new HoleTable(writes, progress);
         this.gaps = channels.gaps;
         this.keys = new KeyTable(writes, progress);
     }
 
+    /** Deletes a range that ends at or below the channel's last serial. Its trimmed part is only reported. */
+    public void delete(ChannelHead head, long first, long last) {
+        long retained = Math.max(first, head.firstSerial);
+        if (retained <= last) {
+            addGap(head, Gaps.of(retained, last, GapCause.GAP_CAUSE_DELETED), RemovalCause.DELETED);
+        }
+        if (first <= last) {
+            removals.hidden(head, Gaps.of(first, last, GapCause.GAP_CAUSE_DELETED), RemovalCause.DELETED);
+        }
+    }
+
     /** Hides a range that ends at or below the channel's last serial. All its runs must be indexed. */
-    public void hide(String channel, HistoryGap range) {
-        ChannelHead head = channels.changing(channel);
-        channels.labels.hiding(head, range.getFirstSerial(), range.getLastSerial());
-        release(head, Math.max(range.getFirstSerial(), head.firstReadable()), range.getLastSerial());
-        gaps.add(head, range.getFirstSerial(), range.getLastSerial(), range.getCause());
-        touched.add(head);
+    public void hide(String channel, HistoryGap range, RemovalCause cause) {
+        ChannelHead head = channels.head(channel);
+        addGap(head, range, cause);
+        removals.hidden(head, range, cause);
     }
 
     /**
      * Hides readable messages whose labels the caller has dealt with. It needs no lookup in the index.
      *
      * @param indexes the entries that hold them
-     * @param changes whether they are all changes
      */
-    public void hideLabelled(ChannelHead head, HistoryGap range, Collection<Long> indexes, boolean changes) {
+    public void hideLabelled(ChannelHead head, HistoryGap range, Collection<Long> indexes, RemovalCause cause) {
         channels.changed(head);
-        indexes.forEach(index -> lost(head, index));
-        gaps.addLabelled(head, range, changes);
+        removals.beforeHide(head, range.getFirstSerial(), range.getLastSerial(), cause);
+        indexes.forEach(index -> release(head, index, cause));
+        gaps.addLabelled(head, range, cause != RemovalCause.DELETED_BY_CHANGE);
         touched.add(head);
+        removals.hidden(head, range, cause);
     }
 
-    /** Makes a message of the present entry the latest of its key; returns the gap that the one before it leaves. */
-    public Optional<HistoryGap> supersede(String channel, ByteString key, long serial) {
+    /** Makes a message of the present entry the latest of its key, and hides the one before it. */
+    public void supersede(String channel, ByteString key, long serial, RemovalCause cause) {
         ChannelHead head = channels.changing(channel);
         KeyTable.Latest before = keys.put(head, key, serial);
-        if (before == null || !gaps.addIfReadable(head, before.serial(), GapCause.GAP_CAUSE_SUPERSEDED)) {
-            return Optional.empty();
+        if (before == null) {
+            return;
         }
-        lost(head, before.index());
-        touched.add(head);
-        return Optional.of(Gaps.of(before.serial(), before.serial(), GapCause.GAP_CAUSE_SUPERSEDED));
+        removals.beforeHide(head, before.serial(), before.serial(), cause);
+        if (gaps.addIfReadable(head, before.serial(), GapCause.GAP_CAUSE_SUPERSEDED)) {
+            release(head, before.index(), cause);
+            touched.add(head);
+            removals.hidden(head, Gaps.of(before.serial(), before.serial(), GapCause.GAP_CAUSE_SUPERSEDED), cause);
+        }
     }
 
     /** The same for a restored message. It supersedes nothing: the backup's gaps say what was superseded. */
@@ -97,7 +105,15 @@ public final class Deletions {
         }
     }
 
-    private void release(ChannelHead head, long first, long last) {
+    private void addGap(ChannelHead head, HistoryGap range, RemovalCause cause) {
+        channels.changed(head);
+        removals.beforeHide(head, range.getFirstSerial(), range.getLastSerial(), cause);
+        releaseRuns(head, Math.max(range.getFirstSerial(), head.firstReadable()), range.getLastSerial(), cause);
+        gaps.add(head, range.getFirstSerial(), range.getLastSerial(), range.getCause());
+        touched.add(head);
+    }
+
+    private void releaseRuns(ChannelHead head, long first, long last, RemovalCause cause) {
         if (first > last) {
             return;
         }
@@ -106,21 +122,19 @@ public final class Deletions {
         for (int seen = 0; next <= last; seen++) {
             Run run = runs.next();
             if (seen == RUNS_LOOKED_UP_MAX) {
-                journal.serials(head.channel(), next, last);
-                dead.suspectFrom(run.index());
+                removals.releaseLater(head, next, last, run.index());
                 return;
             }
             if (!run.slices().isEmpty()) {
-                keys.forget(head, run, first, last);
-                lost(head, run.index());
+                holes.hidden(head, run.index());
+                removals.release(head, run, first, last, cause);
             }
             next = run.lastSerial() + 1;
         }
     }
 
-    private void lost(ChannelHead head, long index) {
+    private void release(ChannelHead head, long index, RemovalCause cause) {
         holes.hidden(head, index);
-        journal.entry(index);
-        retention.hidden(index);
+        removals.release(index, cause);
     }
 }

@@ -1,8 +1,8 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.shard.index.PostingCursor;
-import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
@@ -22,13 +22,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class Retention {
 
-    /** Is told about each trimmed run that had a message outside the gaps. */
-    public interface Listener {
-
-        /** @param readable the run's first serial outside the gaps, which are still stored */
-        void trimmed(ChannelHead head, Run run, long readable);
-    }
-
     private static final int RUNS_PER_CHANNEL_AND_ENTRY = 64;
     private static final int RUNS_SWEPT_PER_ENTRY = 256;
     private static final int STRETCHES_COUNTED_PER_ENTRY = 256;
@@ -42,43 +35,23 @@ public final class Retention {
     private final PendingWrites writes;
     private final Progress progress;
     private final ChannelTable channels;
-    private final DeadEntries dead;
-    private final TrimTotals totals;
-    private final ErasureJournal journal;
+    private final RemovalDispatcher removals;
     private final GapTable gaps;
-    private final KeyTable keys;
     private final List<String> leftOver = new ArrayList<>();
-    private Listener listener = (head, run, readable) -> {};
-    private BooleanSupplier listening = () -> false;
     private ChannelLimits limits;
     private LimitRules rules;
 
     /** The oldest entry may have lost its last run, or be too old by now. */
     private boolean dirty = true;
 
-    public Retention(
-            PendingWrites writes,
-            Progress progress,
-            ChannelTable channels,
-            DeadEntries dead,
-            TrimTotals totals,
-            ErasureJournal journal) {
+    public Retention(PendingWrites writes, Progress progress, ChannelTable channels, RemovalDispatcher removals) {
         this.writes = writes;
         this.progress = progress;
         this.channels = channels;
-        this.dead = dead;
-        this.totals = totals;
-        this.journal = journal;
+        this.removals = removals;
         this.gaps = channels.gaps;
-        this.keys = new KeyTable(writes, progress);
         this.limits = ChannelLimits.of(progress.policy);
         rules = new LimitRules(writes, progress.policy, limits);
-    }
-
-    /** Sets the only listener, which may miss runs while it is not active. */
-    public void onTrim(Listener next, BooleanSupplier active) {
-        listener = next;
-        listening = active;
     }
 
     /** The limits may have changed. */
@@ -124,12 +97,6 @@ public final class Retention {
         }
     }
 
-    /** A gap hides messages of an entry, so the log may no longer need it. */
-    void hidden(long index) {
-        dead.suspect(index);
-        totals.add();
-    }
-
     /** Trims some of the runs that lie in the gaps at a channel's beginning, and leaves the rest to the leader's timer. */
     void trimCleared(ChannelHead head) {
         if (trimCleared(head, RUNS_PER_CHANNEL_AND_ENTRY) == RUNS_PER_CHANNEL_AND_ENTRY) {
@@ -141,10 +108,9 @@ public final class Retention {
         long runs = 0;
         for (; runs < runsMax && startsWithClearedRun(head); runs++) {
             Run run = channels.oldest(head);
-            take(head, run);
+            takeHidden(head, run);
             takeHoles(head);
-            dead.suspect(run.index());
-            journal.entry(run.index());
+            removals.releaseTrimmed(run.index());
         }
         return runs;
     }
@@ -169,10 +135,11 @@ public final class Retention {
         gaps.cache().use(writes, head);
         long readable = head.firstReadable();
         long work = rules.count(head, progress.logTime, stretchesMax, expired -> {
-            channels.labels.hiding(head, expired.first(), expired.last());
-            keys.forget(head, expired.run(), expired.first(), expired.last());
-            gaps.add(head, expired.first(), expired.last(), GapCause.GAP_CAUSE_EXPIRED);
-            hidden(expired.run().index());
+            HistoryGap range = Gaps.of(expired.first(), expired.last(), GapCause.GAP_CAUSE_EXPIRED);
+            removals.beforeHide(head, expired.first(), expired.last(), RemovalCause.EXPIRED);
+            removals.release(head, expired.run(), expired.first(), expired.last(), RemovalCause.EXPIRED);
+            gaps.add(head, expired.first(), expired.last(), range.getCause());
+            removals.hidden(head, range, RemovalCause.EXPIRED);
         });
         if (head.firstReadable() > readable) {
             trimCleared(head);
@@ -203,10 +170,7 @@ public final class Retention {
         for (; runs < runsMax && due.getAsBoolean(); runs++) {
             Run run = channels.oldest(head);
             trim(head, run);
-            if (progress.isBounded()) {
-                dead.suspect(run.index());
-            }
-            journal.entry(run.index());
+            removals.releaseTrimmed(run.index());
             dirty = true;
         }
         return runs;
@@ -269,13 +233,12 @@ public final class Retention {
 
     /** Trims a channel's oldest run. If no other table refers to the channel, the run is not decoded in full. */
     void expire(ChannelHead head, PostingCursor run) {
-        if (head.firstSerial != run.firstSerial() || head.marks.affectTrimming() || listening.getAsBoolean()) {
+        if (head.firstSerial != run.firstSerial() || head.marks.affectTrimming()) {
             trimIfRetained(head, EntryRuns.Name.of(run.linked()));
             return;
         }
         channels.trim(head, run.lastSerial(), PostingBody.bytes(run), run.index(), run.timeMillis());
-        totals.add();
-        totals.batch().add(head, PostingBody.lastShardSerial(run));
+        removals.trimmed(head, run);
     }
 
     /** For a run of the oldest entry. */
@@ -295,10 +258,9 @@ public final class Retention {
     private void trim(ChannelHead head, Run run) {
         long readable = head.firstReadable();
         rules.discount(head, run);
-        take(head, run);
+        channels.trim(head, run);
+        removals.trimmed(head, run, readable);
         if (run.lastSerial() >= readable) {
-            listener.trimmed(head, run, readable);
-            totals.batch().add(head, run);
             gaps.dropTrimmed(head);
             // Retention may have uncovered a gap.
             if (head.firstReadable() > head.firstSerial) {
@@ -314,14 +276,13 @@ public final class Retention {
                 hole != null;
                 hole = Hole.at(writes, head, head.firstSerial)) {
             writes.remove(Hole.key(head, hole.firstSerial()));
-            take(head, hole.run());
+            takeHidden(head, hole.run());
         }
     }
 
-    private void take(ChannelHead head, Run run) {
+    private void takeHidden(ChannelHead head, Run run) {
         channels.trim(head, run);
-        keys.forget(head, run, run.firstSerial(), run.lastSerial());
-        totals.add();
+        removals.trimmed(head, run, run.lastSerial() + 1);
     }
 
     public boolean limitsChannels() {

@@ -3,7 +3,6 @@ package dev.skein.replication.shard.channel;
 /** What retention has removed since a machine was opened. One thread at a time adds; any thread reads. */
 public final class TrimTotals {
 
-    private final TrimmedChannels batch = new TrimmedChannels();
     private long runs;
     private volatile long shownRuns;
 
@@ -18,10 +17,5 @@ public final class TrimTotals {
 
     public long runs() {
         return shownRuns;
-    }
-
-    /** What the present batch has trimmed. Only for the apply thread. */
-    public TrimmedChannels batch() {
-        return batch;
     }
 }

@@ -11,15 +11,7 @@ public final class TrimmedChannels {
     private final List<ChannelHead> heads = new ArrayList<>();
     private long lastShardSerial;
 
-    void add(ChannelHead head, Run run) {
-        long last = 0;
-        for (Slice slice : run.slices()) {
-            last = Math.max(last, slice.shardSerial() + slice.count() - 1);
-        }
-        add(head, last);
-    }
-
-    void add(ChannelHead head, long trimmedShardSerial) {
+    public void add(ChannelHead head, long trimmedShardSerial) {
         if (!head.listedAsTrimmed) {
             head.listedAsTrimmed = true;
             heads.add(head);

@@ -10,7 +10,8 @@ import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.ConsumerStart;
 import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.replication.shard.channel.ChannelHead;
-import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.channel.RemovalListener;
+import dev.skein.replication.shard.channel.TrimmedRun;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
@@ -32,7 +33,7 @@ import java.util.function.Function;
  * Applies the commands of consumer groups. Memory holds each group's header, and the rows that the present batch has
  * used. Owned by the apply thread.
  */
-public final class ConsumerTable {
+public final class ConsumerTable implements RemovalListener {
 
     private final PendingWrites writes;
     private final Progress progress;
@@ -123,24 +124,21 @@ public final class ConsumerTable {
     }
 
     /** Retention has removed a run. See {@link Losses}. */
-    public void trimmed(ChannelHead head, Run run, long readable) {
-        if (groups.isEmpty()) {
+    @Override
+    public void trimmed(ChannelHead head, TrimmedRun run) {
+        if (groups.isEmpty() || !run.wasReadable()) {
             return;
         }
         String channel = head.channel();
         for (GroupRows group : groups.values()) {
             if (group.matches(channel)) {
                 used.add(group);
-                if (new Losses(group, writes, head, run, progress.logTime).record(readable) > 0) {
+                if (new Losses(group, writes, head, run.decoded(), progress.logTime).record(run.firstReadable()) > 0) {
                     changed.add(group.name());
                     digest(group);
                 }
             }
         }
-    }
-
-    public boolean hasGroups() {
-        return !groups.isEmpty();
     }
 
     /** Adds the batch's changes to the pending writes. */

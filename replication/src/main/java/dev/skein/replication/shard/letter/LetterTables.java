@@ -19,7 +19,10 @@ import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
+import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.RemovalCause;
+import dev.skein.replication.shard.channel.RemovalListener;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
@@ -27,36 +30,32 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What apply does about dead letters. It does nothing below feature level 7. Owned by the apply thread. */
-public final class LetterTables {
+public final class LetterTables implements RemovalListener {
 
     private final PendingWrites writes;
     private final Progress progress;
     private final ChannelTable channels;
-    private final BiConsumer<String, HistoryGap> hide;
+    private final Deletions deletions;
     private final Consumer<SectionView> publish;
     private final LetterSummary.Builder summary;
     private final WatchTable watches;
     private final LetterIndex index;
 
-    /**
-     * @param hide puts messages of a channel into a gap, and tells its readers
-     * @param publish applies a section that stores nothing
-     */
+    /** @param publish applies a section that stores nothing */
     public LetterTables(
             PendingWrites writes,
             Progress progress,
             ChannelTable channels,
-            BiConsumer<String, HistoryGap> hide,
+            Deletions deletions,
             Consumer<SectionView> publish) {
         this.writes = writes;
         this.progress = progress;
         this.channels = channels;
-        this.hide = hide;
+        this.deletions = deletions;
         this.publish = publish;
         summary = LetterRows.summary(writes).toBuilder();
         watches = new WatchTable(writes, progress, channels, summary);
@@ -78,10 +77,19 @@ public final class LetterTables {
         }
     }
 
-    /** A change has deleted a message, or changes have followed their message. The gap tells watches that arrive late. */
-    public void hidden(String channel, HistoryGap gap) {
-        if (summary.getWatches() > 0) {
-            watches.queue(WatchTable.only(channel, gap.getFirstSerial(), progress.logTime).toBuilder()
+    /** The gap tells watches that arrive late. */
+    @Override
+    public void hidden(ChannelHead head, HistoryGap gap, RemovalCause cause) {
+        boolean retracts =
+                switch (cause) {
+                    case DELETED_BY_CHANGE, WITH_ORIGINAL -> true;
+                    // A letter outlives its original, so removed(), keyed() and remove() act even if nothing is hidden.
+                    case DELETED, SUPERSEDED, LETTER_ENDED -> false;
+                    // A letter has its own time to live, and retention and restores leave it alone.
+                    case EXPIRED, WITH_TRIMMED_ORIGINAL, RESTORED -> false;
+                };
+        if (retracts && summary.getWatches() > 0) {
+            watches.queue(WatchTable.only(head.channel(), gap.getFirstSerial(), progress.logTime).toBuilder()
                     .setLastSerial(gap.getLastSerial())
                     .build());
             save();
@@ -218,7 +226,7 @@ public final class LetterTables {
         if (serial >= head.firstReadable()
                 && serial <= head.lastSerial
                 && Gaps.countOutside(writes, head, serial, serial) > 0) {
-            hide.accept(letter.getChannel(), Gaps.of(serial, serial, cause));
+            deletions.hide(letter.getChannel(), Gaps.of(serial, serial, cause), RemovalCause.LETTER_ENDED);
         }
         // A letter of an adopted letter has no watch on the first original.
         watches.queue(WatchTable.only(letter.getChannel(), serial, progress.logTime));

@@ -1,0 +1,67 @@
+package dev.skein.replication.shard;
+
+import com.google.common.primitives.UnsignedLongs;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
+import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.ChannelTable;
+import dev.skein.replication.shard.channel.Deletions;
+import dev.skein.replication.shard.letter.LetterTables;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies a {@link Removal}: once for each request id, and together with its notice. Owned by the apply thread. */
+final class RemovalApplier {
+
+    /** Publishes the sections of the removal's entry. */
+    interface Notice {
+        List<PublishOutcome> publish() throws InvalidProtocolBufferException;
+    }
+
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final ChannelTable channels;
+    private final Deletions deletions;
+    private final LetterTables letters;
+    private final RecentRemovals recent;
+
+    RemovalApplier(
+            PendingWrites writes, Progress progress, ChannelTable channels, Deletions deletions, LetterTables letters) {
+        this.writes = writes;
+        this.progress = progress;
+        this.channels = channels;
+        this.deletions = deletions;
+        this.letters = letters;
+        this.recent = new RecentRemovals(writes, progress);
+    }
+
+    /** The first result of a repeated request, or a refusal. Empty if the removal is to be applied. */
+    Optional<CommandOutcome> settled(Removal removal) throws InvalidProtocolBufferException {
+        ChannelHead head = channels.head(removal.getChannel());
+        return recent.find(removal)
+                .<CommandOutcome>map(first -> new CommandOutcome.Removed(
+                        first.toBuilder().setDuplicate(true).build()))
+                .or(() -> RemovalRules.refusal(removal, writes, progress, head).map(CommandOutcome.Refused::new));
+    }
+
+    CommandOutcome apply(Removal removal, Notice notice) throws InvalidProtocolBufferException {
+        ChannelHead head = channels.head(removal.getChannel());
+        letters.removed(removal);
+        RemovalResult.Builder result = RemovalRules.resolve(removal, writes, progress, head);
+        // Memory may still hold trimmed messages for subscribers that keep up, so a deletion reports those too.
+        long trimmed = UnsignedLongs.min(removal.getLastSerial(), head.firstSerial - 1);
+        deletions.delete(head, removal.getFirstSerial(), Math.max(trimmed, result.getLastSerial()));
+        for (PublishOutcome outcome : notice.publish()) {
+            if (outcome instanceof PublishOutcome.Accepted accepted) {
+                result.setNoticeSerial(accepted.receipts().get(0).getSerial());
+            }
+        }
+        recent.remember(removal, result.build());
+        progress.digest.add(result.getMessages());
+        return new CommandOutcome.Removed(result.build());
+    }
+}

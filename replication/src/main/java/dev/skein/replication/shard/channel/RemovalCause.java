@@ -1,0 +1,21 @@
+package dev.skein.replication.shard.channel;
+
+/** Why apply puts messages into a gap. It is finer than the cause that readers see, and is not stored. */
+public enum RemovalCause {
+    /** A deletion or purge of a range. */
+    DELETED,
+    /** A {@code delete} change. */
+    DELETED_BY_CHANGE,
+    /** A later message has the same key. */
+    SUPERSEDED,
+    /** A limit by count or bytes has found that their time to live has passed. */
+    EXPIRED,
+    /** They are changes of a message that was deleted or has expired. */
+    WITH_ORIGINAL,
+    /** They are changes of a message that retention has trimmed. */
+    WITH_TRIMMED_ORIGINAL,
+    /** A dead letter was retracted, or has reached its end of life. */
+    LETTER_ENDED,
+    /** The backup that is being restored had lost them already. */
+    RESTORED
+}
