@@ -226,6 +226,16 @@ class ArchitectureTest {
     }
 
     @Test
+    void theIndexOfOldFeatureLevelsStaysInTheLegacyClasses() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.shard\\.\\w+\\.(Legacy\\w+|RunBlock)(\\$.*)?")
+                .should()
+                .dependOnClassesThat(name("dev.skein.replication.shard.channel.RunBlock"))
+                .check(skein);
+    }
+
+    @Test
     void theClientDependsOnTheWireAndTheCoreOnly() {
         noClasses()
                 .that()

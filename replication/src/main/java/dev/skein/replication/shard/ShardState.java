@@ -20,6 +20,7 @@ import dev.skein.replication.shard.channel.DeadEntries;
 import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Expiry;
 import dev.skein.replication.shard.channel.KeyTable;
+import dev.skein.replication.shard.channel.LegacyRetention;
 import dev.skein.replication.shard.channel.RemovalCause;
 import dev.skein.replication.shard.channel.RemovalDispatcher;
 import dev.skein.replication.shard.channel.RestoredRuns;
@@ -78,6 +79,7 @@ final class ShardState {
     private final MessageIdWindow ids;
     private final DeadEntries dead;
     private final Retention retention;
+    private final LegacyRetention legacyRetention;
     private final Expiry expiry;
     private final SectionApplier sections;
     private final ErasureJournal journal;
@@ -111,7 +113,8 @@ final class ShardState {
         journal = new ErasureJournal(writes, progress);
         RemovalDispatcher dispatcher = new RemovalDispatcher(new KeyTable(writes, progress), dead, journal, totals);
         retention = new Retention(writes, progress, channels, dispatcher);
-        expiry = new Expiry(writes, progress, channels, retention);
+        legacyRetention = new LegacyRetention(writes, progress, channels, retention);
+        expiry = new Expiry(writes, progress, channels, retention, legacyRetention);
         deletions = new Deletions(writes, progress, channels, retention, dispatcher);
         consumers = new ConsumerTable(writes, progress);
         ChangeIndex labelled = new ChangeIndex(writes, progress);
@@ -129,7 +132,7 @@ final class ShardState {
         letters = new LetterTables(writes, progress, channels, deletions, section -> sections.apply(section, 0));
         removals = new RemovalApplier(writes, progress, channels, deletions, letters);
         presence = new PresenceTable(writes, progress, store);
-        dispatcher.tell(changes, letters, consumers, tails);
+        dispatcher.tell(changes, letters, consumers, tails, legacyRetention);
     }
 
     /**
@@ -321,7 +324,7 @@ final class ShardState {
     private void cleanUp(EntryView entry) {
         Cleanup cleanup = entry.cleanup();
         long budget = cleanup == null ? 0 : Integer.toUnsignedLong(cleanup.getBudget());
-        expiry.trimOlder(entry.trimBeforeMillis(), cleanup == null ? Long.MAX_VALUE : budget);
+        legacyRetention.trimOlder(entry.trimBeforeMillis(), cleanup == null ? Long.MAX_VALUE : budget);
         if (cleanup != null) {
             expiry.sweep(cleanup.getExpiryWatermark(), budget);
             retention.enforce(cleanup.getTrimChannelsList(), budget);
@@ -333,9 +336,7 @@ final class ShardState {
     }
 
     private void sweepAtFirstLevel(EntryView entry) {
-        retention.ageOut(entry.trimBeforeMillis());
-        retention.sweep();
-        retention.glean();
+        legacyRetention.sweepAtFirstLevel(entry.trimBeforeMillis());
         ids.sweep(0);
         producers.sweep(0);
     }

@@ -10,6 +10,8 @@
  * idempotent; {@code Retention} and {@code Deletions} take messages away, and report that through
  * {@code RemovalDispatcher}; {@code ChannelReader} reads them back out of the Raft log; {@code
  * SnapshotFile} is the state on its way to another replica. {@code Table} lists the tables.
+ *
+ * <p>Classes named {@code Legacy*} serve only feature levels below 7, for log replay and rolling upgrades.
  */
 @NullMarked
 package dev.skein.replication.shard;

@@ -1,6 +1,5 @@
 package dev.skein.replication.shard.channel;
 
-import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.shard.index.PostingSearch;
 import dev.skein.replication.shard.row.Keys;
@@ -35,13 +34,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     long bytes;
     /** Log time of the newest message that retention took; 0 when it took none. */
     public long trimmedTime;
-    /** Where the first block with retained runs starts, which may be {@link #open}. */
-    public long firstBlock = 1;
 
-    /** The serial after that block if it is full and was read, else 0. Saves a second read. Not part of the row. */
-    long firstBlockEnd;
-    /** Null stands for an empty block at serial 1. A channel with postings never needs one. */
-    private @Nullable RunBlock open;
+    /** Null while no retained run is in a block. A channel with only postings never needs one. */
+    private @Nullable LegacyBlocks blocks;
 
     /** Which one of the present entry's runs is the channel's, from 1; 0 when none is.  */
     int runOfEntry;
@@ -110,10 +105,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         bytes = row.number();
         trimmedTime = row.number();
         if (postedFrom != 0) {
-            firstBlock = row.number();
-            long openSerial = row.number();
-            ByteString runs = row.bytes();
-            open = withRuns ? RunBlock.read(openSerial, runs.toByteArray()) : new RunBlock(openSerial);
+            blocks = LegacyBlocks.read(row, withRuns);
         }
         marks = HeadMarks.read(row);
     }
@@ -138,21 +130,20 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     void startAfter(long serial) {
         lastSerial = serial;
         firstSerial = serial + 1;
-        firstBlock = firstSerial;
-        openBlock();
+        dropBlocks();
     }
 
-    /** The block that still grows. */
-    public RunBlock open() {
-        if (open == null) {
-            open = new RunBlock(1);
+    /** The index of the runs from below feature level 7. */
+    public LegacyBlocks blocks() {
+        if (blocks == null) {
+            blocks = LegacyBlocks.emptyAt(firstSerial);
         }
-        return open;
+        return blocks;
     }
 
-    /** Begins an empty block at the first retained serial. */
-    void openBlock() {
-        open = new RunBlock(firstSerial);
+    /** No retained run is in a block any more. */
+    void dropBlocks() {
+        blocks = null;
     }
 
     /** Full name. */
@@ -192,7 +183,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         }
         row.number(firstSerial).number(bytes).number(trimmedTime);
         if (postedFrom != 0) {
-            row.number(firstBlock).number(open().firstSerial()).bytes(open().bytes(), 0, open().size());
+            blocks().write(row);
         }
         return marks.write(row);
     }
@@ -201,6 +192,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     void posted(Run run, int offset) {
         if (run.firstSerial() == firstSerial) {
             postedFrom = 0;
+            dropBlocks();
             trimmedIndex = run.index();
         }
         postedFrom = Math.min(postedFrom, run.firstSerial());

@@ -203,7 +203,8 @@ public final class ChannelTable {
     /** The oldest run of a channel that retains some. */
     Run oldest(ChannelHead head) {
         if (head.oldest == null) {
-            head.oldest = head.postedFrom == 0 ? oldestPostings(head) : lookUpOldest(head);
+            head.oldest =
+                    head.postedFrom == 0 ? oldestPostings(head) : head.blocks().oldest(writes, head);
         }
         Run run = head.oldest.peek();
         if (run == null || run.firstSerial() != head.firstSerial) {
@@ -232,8 +233,8 @@ public final class ChannelTable {
         if (head.postedFrom == 0) {
             head.trimmedIndex = index;
         } else if (head.isEmpty() || head.firstSerial == head.postedFrom) {
-            removeBlock(head);
-            head.openBlock();
+            head.blocks().removeFirst(writes, head);
+            head.dropBlocks();
             head.postedFrom = head.isEmpty() ? head.postedFrom : 0;
         }
         heads.changed(head);
@@ -253,26 +254,6 @@ public final class ChannelTable {
         writes.changeHeads(batch);
     }
 
-    /** What is left of the first block; when nothing is, the block goes and the next one is the first. */
-    private Deque<Run> lookUpOldest(ChannelHead head) {
-        Deque<Run> retained = head.firstSerial == head.firstBlockEnd ? new ArrayDeque<>() : retained(head);
-        if (retained.isEmpty()) {
-            removeBlock(head);
-            retained = retained(head);
-        }
-        return retained;
-    }
-
-    private Deque<Run> retained(ChannelHead head) {
-        Deque<Run> retained = new ArrayDeque<>();
-        for (Run run : firstBlock(head)) {
-            if (run.firstSerial() >= head.firstSerial) {
-                retained.add(run);
-            }
-        }
-        return retained;
-    }
-
     private static void takeOldest(ChannelHead head) {
         Deque<Run> oldest = head.oldest;
         if (oldest != null) {
@@ -284,31 +265,5 @@ public final class ChannelTable {
     private Deque<Run> oldestPostings(ChannelHead head) {
         List<Run> runs = RunCursor.block(writes, head, head.firstSerial);
         return new ArrayDeque<>(runs.subList(0, Math.min(runs.size(), OLDEST_RUNS_MAX)));
-    }
-
-    private List<Run> firstBlock(ChannelHead head) {
-        if (head.firstBlock == head.open().firstSerial()) {
-            return head.open().runs();
-        }
-        byte[] row = writes.get(Keys.run(head.key(), head.firstBlock));
-        if (row == null && head.firstBlock < head.firstSerial) {
-            // Index files omit a block of which every run is trimmed.
-            return List.of();
-        }
-        if (row == null) {
-            throw new StateBrokenException("channel " + head.channel() + " has no block of runs at " + head.firstBlock);
-        }
-        List<Run> runs = RunBlock.runs(head.firstBlock, row);
-        head.firstBlockEnd = runs.get(runs.size() - 1).lastSerial() + 1;
-        return runs;
-    }
-
-    /** Everything in the first block is gone. */
-    private void removeBlock(ChannelHead head) {
-        if (head.firstBlock != head.open().firstSerial()) {
-            writes.remove(Keys.run(head.key(), head.firstBlock));
-        }
-        head.firstBlock = head.firstSerial;
-        head.firstBlockEnd = 0;
     }
 }

@@ -37,12 +37,7 @@ final class EntryIndexer {
             return;
         }
         EntryRuns.add(buffer, head, run.firstSerial());
-        head.open().add(run);
-        if (head.open().isFull()) {
-            writes.append(
-                    Keys.run(head.key(), head.open().firstSerial()), head.open().row());
-            head.open().next(run.lastSerial() + 1);
-        }
+        head.blocks().add(writes, head, run);
     }
 
     void finish() {

@@ -51,8 +51,6 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
     /** What a run takes, about. */
     private static final int NAME_BYTES = 24;
 
-    static final EntryRuns NONE = new EntryRuns(0, List.of());
-
     static RowWriter begin(long timeMillis, int runs) {
         return new RowWriter(NUMBERS_BYTES + runs * NAME_BYTES)
                 .number(timeMillis)

@@ -14,11 +14,10 @@ import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Retention by age. From feature level 7 on, the leader commits a watermark, and a sweep trims the entries below it
- * channel by channel, so that each head is read and written once. Lower levels trim in log order.
+ * channel by channel, so that each head is read and written once. Lower levels have {@link LegacyRetention}.
  *
  * <p>Only retained runs count towards a budget. A sweep therefore needs no stored position: after a restart it sorts
  * the entries again, and passes over what it has trimmed. Owned by the apply thread.
@@ -37,15 +36,22 @@ public final class Expiry {
     private final Progress progress;
     private final ChannelTable channels;
     private final Retention retention;
+    private final LegacyRetention legacy;
 
     /** Soft, because a thousand shards can sweep at the same time. */
     private SoftReference<Sweep> cached = new SoftReference<>(null);
 
-    public Expiry(PendingWrites writes, Progress progress, ChannelTable channels, Retention retention) {
+    public Expiry(
+            PendingWrites writes,
+            Progress progress,
+            ChannelTable channels,
+            Retention retention,
+            LegacyRetention legacy) {
         this.writes = writes;
         this.progress = progress;
         this.channels = channels;
         this.retention = retention;
+        this.legacy = legacy;
     }
 
     /** The watermark of the next sweep over the entries before a log time; 0 if there are none. */
@@ -68,14 +74,6 @@ public final class Expiry {
         return watermark;
     }
 
-    /** Trims whole entries before a log time, in log order, until {@code runsMax} runs are gone. */
-    public void trimOlder(long beforeMillis, long runsMax) {
-        long before = Math.min(beforeMillis, progress.logTime);
-        if (before > 0) {
-            trimInLogOrder(Long.MAX_VALUE, row -> EntryRuns.timeMillis(row) < before, runsMax);
-        }
-    }
-
     /**
      * Continues the sweep by about {@code runsMax} runs.
      *
@@ -92,7 +90,7 @@ public final class Expiry {
         Sweep sweep = cached.get();
         if (sweep == null) {
             // Entries from below level 7 have no postings. They precede all others.
-            left -= trimInLogOrder(progress.expiryWatermark, row -> !PostingRow.hasPostings(row), left);
+            left -= legacy.trimWithoutPostings(progress.expiryWatermark, left);
             if (left <= 0) {
                 return;
             }
@@ -107,33 +105,7 @@ public final class Expiry {
         }
     }
 
-    /** Returns the number of trimmed runs. */
-    private long trimInLogOrder(long below, Predicate<byte[]> due, long runsMax) {
-        long runs = 0;
-        try (Cursor rows = entries(writes, progress, below)) {
-            while (runs < runsMax && rows.next()) {
-                byte[] row = rows.value();
-                if (!due.test(row)) {
-                    break;
-                }
-                List<EntryRuns.Name> names = EntryRuns.read(row).runs();
-                ChannelHead[] heads = headsOf(names);
-                for (int i = 0; i < heads.length; i++) {
-                    runs += retention.trimIfRetained(heads[i], names.get(i)) ? 1 : 0;
-                }
-                writes.remove(rows.key());
-                progress.trimmedBelow = Keys.number(rows.key()) + 1;
-            }
-        }
-        return runs;
-    }
-
-    private ChannelHead[] headsOf(List<EntryRuns.Name> runs) {
-        return channels.heads(
-                runs.stream().map(run -> ChannelKey.of(run.name())).toArray(ChannelKey[]::new));
-    }
-
-    private static Cursor entries(StoreReader store, Progress progress, long below) {
+    static Cursor entries(StoreReader store, Progress progress, long below) {
         return store.ascending(
                 Keys.numbered(Keys.ENTRIES, Math.min(progress.trimmedBelow, below)),
                 Keys.numbered(Keys.ENTRIES, below));

@@ -3,11 +3,9 @@ package dev.skein.replication.shard.channel;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.shard.index.PostingCursor;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.StateBrokenException;
-import dev.skein.replication.store.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -16,21 +14,14 @@ import java.util.function.BooleanSupplier;
  * Takes messages away, whole runs from the oldest on. By count and bytes: when their channel gets a message, and so that at least
  * what the policy grants stays. By age: as {@link Expiry} directs. Each entry pays for a bounded
  * amount; what is left over goes with the next ones. Owned by the apply thread.
- *
- * <p>At level 1 dead rows of {@link Keys#ENTRIES} count towards that amount ({@link #sweep}, {@link #glean}). From
- * level 2 on only retained runs count ({@link Expiry}), so replicas may differ in the dead rows that they hold.
  */
 public final class Retention {
 
     private static final int RUNS_PER_CHANNEL_AND_ENTRY = 64;
-    private static final int RUNS_SWEPT_PER_ENTRY = 256;
     private static final int STRETCHES_COUNTED_PER_ENTRY = 256;
 
     /** Trimmed serials for which expiry keeps the gaps, and with them the causes. No other retention may pass them. */
     private static final int EXPLAINED_SERIALS_MAX = 16_384;
-
-    /** Age in entries at which one is looked at first. */
-    private static final int AGE_MIN = 64;
 
     private final PendingWrites writes;
     private final Progress progress;
@@ -40,9 +31,6 @@ public final class Retention {
     private final List<String> leftOver = new ArrayList<>();
     private ChannelLimits limits;
     private LimitRules rules;
-
-    /** The oldest entry may have lost its last run, or be too old by now. */
-    private boolean dirty = true;
 
     public Retention(PendingWrites writes, Progress progress, ChannelTable channels, RemovalDispatcher removals) {
         this.writes = writes;
@@ -171,64 +159,8 @@ public final class Retention {
             Run run = channels.oldest(head);
             trim(head, run);
             removals.releaseTrimmed(run.index());
-            dirty = true;
         }
         return runs;
-    }
-
-    /** Notes that everything older is to go. A time in the future means now. */
-    public void ageOut(long trimBeforeMillis) {
-        long before = Math.min(trimBeforeMillis, progress.logTime);
-        if (before > progress.trimBefore) {
-            progress.trimBefore = before;
-            dirty = true;
-        }
-    }
-
-    /** Entries from the oldest on: those past their age, and those of which nothing is left; some at a time. */
-    public void sweep() {
-        if (!dirty) {
-            return;
-        }
-        byte[] from = Keys.numbered(Keys.ENTRIES, progress.trimmedBelow);
-        try (Cursor entries = writes.ascending(from, Keys.end(Keys.ENTRIES))) {
-            for (int swept = 0; swept < RUNS_SWEPT_PER_ENTRY; ) {
-                EntryRuns entry = entries.next() ? EntryRuns.read(entries.value()) : EntryRuns.NONE;
-                if (entry == EntryRuns.NONE || !sweep(entry)) {
-                    dirty = false;
-                    return;
-                }
-                swept += entry.runs().size();
-                writes.remove(entries.key());
-                progress.trimmedBelow = Keys.number(entries.key()) + 1;
-            }
-        }
-    }
-
-    /**
-     * Forgets entries of which nothing is left, also between others: where only count and bytes decide, a quiet channel keeps its messages for ever, and the oldest entry with them.
-     * Each entry is looked at again whenever it has got twice as old; so all replicas look at the same ones, and nothing has to be remembered for it.
-     */
-    public void glean() {
-        if (!limitsChannels()) {
-            return;
-        }
-        for (long age = AGE_MIN; progress.index - age >= progress.trimmedBelow; age *= 2) {
-            byte[] key = Keys.numbered(Keys.ENTRIES, progress.index - age);
-            byte[] row = writes.get(key);
-            if (row != null && !EntryRuns.anyRun(row, channels::isRetained)) {
-                writes.remove(key);
-            }
-        }
-    }
-
-    /** Whether nothing of the entry is left after this. */
-    private boolean sweep(EntryRuns entry) {
-        if (entry.timeMillis() >= progress.trimBefore) {
-            return entry.runs().stream().noneMatch(channels::isRetained);
-        }
-        entry.runs().forEach(run -> trimIfRetained(channels.head(run), run));
-        return true;
     }
 
     /** Trims a channel's oldest run. If no other table refers to the channel, the run is not decoded in full. */

@@ -4,9 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.skein.replication.shard.index.Posting;
 import dev.skein.replication.shard.index.PostingSearch;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.StateBrokenException;
-import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import java.util.Collections;
 import java.util.Iterator;
@@ -89,7 +87,7 @@ public final class RunCursor {
 
     private List<Run> lookUp() {
         if (serial < head.postedFrom) {
-            return fromSerial(storedBlock(), Run::lastSerial);
+            return fromSerial(head.blocks().find(view, head, serial), Run::lastSerial);
         }
         if (postings == null || serial < firstPosted || serial > lastPosted) {
             Hole below = Hole.upTo(view, head, serial);
@@ -117,14 +115,5 @@ public final class RunCursor {
             throw notIndexed(head, serial);
         }
         return down ? Lists.reverse(found.subList(0, at + 1)) : found.subList(at, found.size());
-    }
-
-    private List<Run> storedBlock() {
-        if (serial >= head.open().firstSerial()) {
-            return head.open().runs();
-        }
-        try (Cursor found = view.descending(Keys.run(head.key(), head.firstBlock), Keys.run(head.key(), serial + 1))) {
-            return found.next() ? RunBlock.runs(Keys.lastNumber(found.key()), found.value()) : List.of();
-        }
     }
 }

@@ -10,9 +10,6 @@ import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
-import dev.skein.replication.shard.row.RowReader;
-import dev.skein.replication.shard.row.RowWriter;
-import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.MemoryBudget;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.wire.Authors;
@@ -20,19 +17,15 @@ import dev.skein.wire.ByteRange;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes publishes idempotent by message id, per channel, within the namespace's window of log time. Whether an id is still
  * remembered follows from its time and the present window; rows are removed later, some entries' ids at a time, and what is
- * removed doesn't come back when the window grows. From feature level 7 on, new ids go to {@link IdBlocks}.
+ * removed doesn't come back when the window grows. New ids go to {@link IdBlocks}, and
+ * below feature level 7 to {@link LegacyIdRows}.
  */
 public final class MessageIdWindow {
-
-    /** Entries whose ids are removed per entry applied: more than one, so that it keeps up. */
-    private static final int SWEEP_PER_ENTRY = 4;
 
     /** So many entries share the cost of opening a cursor. The leader's cleanup takes what they leave. */
     private static final int ENTRIES_PER_BLOCK_SWEEP = 8;
@@ -40,24 +33,13 @@ public final class MessageIdWindow {
     private static final MemoryBudget MEMORY = MemoryBudget.partOfHeap(8);
 
     private final IdBlocks blocks;
-    private final PendingWrites writes;
+    private final LegacyIdRows rows;
     private final Progress progress;
-    private final List<Id> ofEntry = new ArrayList<>();
-
-    /** Nothing expires before this log time; found anew after a restart or a policy change. */
-    private long nextExpiry;
-
-    /** Whether any id may have a row of its own, as below feature level 7. */
-    private boolean hasRows;
 
     public MessageIdWindow(ShardStore store, PendingWrites writes, Progress progress) {
         this.blocks = new IdBlocks(store, writes, MEMORY);
-        this.writes = writes;
         this.progress = progress;
-        try (Cursor entries = entries()) {
-            hasRows = entries.next();
-            nextExpiry = hasRows ? expiry(new RowReader(entries.value()).number()) : Long.MAX_VALUE;
-        }
+        this.rows = new LegacyIdRows(writes, progress, this::expiry);
     }
 
     /** A message's id, by a reader of the section; empty when it has none or none is remembered. */
@@ -99,13 +81,8 @@ public final class MessageIdWindow {
         if (original != null) {
             return duplicate(original.serial(), original.shardSerial(), original.timeMillis());
         }
-        byte[] row = hasRows ? writes.get(Keys.messageId(channel.toString(), id)) : null;
-        if (row == null) {
-            return null;
-        }
-        RowReader reader = new RowReader(row);
-        reader.number();
-        return duplicate(reader.number(), reader.number(), reader.number());
+        LegacyIdRows.Original row = rows.find(channel, id);
+        return row == null ? null : duplicate(row.serial(), row.shardSerial(), row.timeMillis());
     }
 
     private @Nullable Receipt duplicate(long serial, long shardSerial, long time) {
@@ -135,40 +112,25 @@ public final class MessageIdWindow {
         if (progress.hasLevel(FeatureLevel.COMBINED)) {
             byte[] key = Keys.spilledId(channel, id);
             blocks.add(new IdBlocks.Original(new ByteRange(key, 0, key.length), serial, shardSerial, timeMillis));
-            return;
+        } else {
+            rows.remember(channel, id, new LegacyIdRows.Original(serial, shardSerial, timeMillis));
         }
-        hasRows = true;
-        byte[] row = new RowWriter()
-                .number(progress.index)
-                .number(serial)
-                .number(shardSerial)
-                .number(timeMillis)
-                .done();
-        writes.put(Keys.messageId(channel.toString(), id), row);
-        ofEntry.add(new Id(channel.toString(), id));
     }
 
     /** Notes when the entry's ids expire. */
     public void endEntry() {
         blocks.closeBlock();
-        if (ofEntry.isEmpty()) {
-            return;
-        }
-        RowWriter row = new RowWriter().number(progress.logTime).number(ofEntry.size());
-        ofEntry.forEach(id -> row.text(id.channel()).bytes(id.id()));
-        writes.put(Keys.numbered(Keys.ID_EXPIRY, progress.index), row.done());
-        ofEntry.clear();
-        nextExpiry = Math.min(nextExpiry, expiry(progress.logTime));
+        rows.endEntry();
     }
 
     /** The window may have changed. */
     public void policyChanged() {
-        nextExpiry = 0;
+        rows.policyChanged();
     }
 
     /** No id expires before this log time. */
     public long nextExpiry() {
-        return Math.min(nextExpiry, expiry(blocks.oldestMillis()));
+        return Math.min(rows.nextExpiry(), expiry(blocks.oldestMillis()));
     }
 
     /** Removes expired ids: those of a few entries, and more until a budget of ids is used up. */
@@ -176,43 +138,7 @@ public final class MessageIdWindow {
         if (idsMax > 0 || progress.index % ENTRIES_PER_BLOCK_SWEEP == 0) {
             blocks.sweep(idsMax, this::isExpired);
         }
-        if (progress.logTime < nextExpiry) {
-            return;
-        }
-        try (Cursor entries = entries()) {
-            for (long i = 0, ids = 0; i < SWEEP_PER_ENTRY || ids < idsMax; i++) {
-                if (!entries.next()) {
-                    hasRows = false;
-                    nextExpiry = Long.MAX_VALUE;
-                    return;
-                }
-                RowReader row = new RowReader(entries.value());
-                nextExpiry = expiry(row.number());
-                if (progress.logTime < nextExpiry) {
-                    return;
-                }
-                ids += forget(Keys.number(entries.key()), row);
-                writes.remove(entries.key());
-            }
-        }
-    }
-
-    private Cursor entries() {
-        return writes.ascending(Keys.numbered(Keys.ID_EXPIRY, progress.idsForgottenBelow), Keys.end(Keys.ID_EXPIRY));
-    }
-
-    private int forget(long index, RowReader ids) {
-        int count = ids.count();
-        for (int i = 0; i < count; i++) {
-            byte[] key = Keys.messageId(ids.text(), ids.bytes());
-            byte[] row = writes.get(key);
-            // The id may have been used again after it expired; then a later entry removes it.
-            if (row != null && new RowReader(row).number() == index) {
-                writes.remove(key);
-            }
-        }
-        progress.idsForgottenBelow = index + 1;
-        return count;
+        rows.sweep(idsMax);
     }
 
     private long window() {
@@ -226,6 +152,4 @@ public final class MessageIdWindow {
     private long expiry(long time) {
         return window() > Long.MAX_VALUE - time ? Long.MAX_VALUE : time + window();
     }
-
-    private record Id(String channel, ByteString id) {}
 }

@@ -106,7 +106,7 @@ public final class IndexedRuns {
                     || firstSerial < block.get(0).firstSerial()
                     || firstSerial > block.get(block.size() - 1).firstSerial()) {
                 // Only the block that still grows is part of the head's row.
-                boolean inHead = firstSerial >= head.open().firstSerial();
+                boolean inHead = head.blocks().isInHead(firstSerial);
                 block = RunCursor.block(view, inHead ? ChannelHead.read(head.channel(), row) : head, firstSerial);
             }
             for (Run run : block) {

@@ -23,7 +23,7 @@ final class IndexImport {
     private static final int CACHED_HEADS = 50_000;
 
     /** What a head says about which rows are retained. */
-    private record Extent(long firstSerial, long lastSerial, long firstBlock, long openBlock) {}
+    private record Extent(long firstSerial, long lastSerial) {}
 
     private final ShardStore store;
     private final IndexFiles files;
@@ -59,10 +59,13 @@ final class IndexImport {
         state.read(directory, load);
         load.writeChunk();
         remove(load, Keys.start(Keys.ENTRIES), Keys.numbered(Keys.ENTRIES, load.progress().trimmedBelow));
-        removeTrimmedBlocks(load);
+        LegacyBlockFiles.Import blocks = new LegacyBlockFiles.Import(store);
+        blocks.removeTrimmed(load);
         for (IndexFile file : needed) {
             IndexFileFormat.read(files.path(file), files.shard(), (key, value) -> {
-                if (key[0] == Keys.RUNS ? isRetainedBlock(key) : Keys.number(key) > applied && isRetainedEntry(value)) {
+                if (key[0] == Keys.RUNS
+                        ? blocks.isRetained(key)
+                        : Keys.number(key) > applied && isRetainedEntry(value)) {
                     load.row(key, value);
                 }
             });
@@ -78,27 +81,6 @@ final class IndexImport {
         }
     }
 
-    /** One seek a channel: its trimmed blocks come first. */
-    private void removeTrimmedBlocks(SnapshotLoad load) {
-        for (byte[] from = Keys.start(Keys.RUNS); ; ) {
-            try (Cursor blocks = store.ascending(from, Keys.end(Keys.RUNS))) {
-                boolean more = blocks.next();
-                for (; more && !isRetainedBlock(blocks.key()); more = blocks.next()) {
-                    load.remove(blocks.key());
-                }
-                if (!more) {
-                    return;
-                }
-                from = Keys.runsEnd(Keys.runChannel(blocks.key()));
-            }
-        }
-    }
-
-    private boolean isRetainedBlock(byte[] key) {
-        Extent extent = extents.getUnchecked(Keys.runChannel(key));
-        return extent.firstBlock() <= Keys.lastNumber(key) && Keys.lastNumber(key) < extent.openBlock();
-    }
-
     private boolean isRetainedEntry(byte[] row) {
         return EntryRuns.anyRun(row, run -> {
             Extent extent = extents.getUnchecked(run.channel());
@@ -107,8 +89,7 @@ final class IndexImport {
     }
 
     private Extent extent(String channel) {
-        ChannelHead head = ChannelHead.read(channel, store.get(Keys.head(channel)));
-        return new Extent(
-                head.firstSerial, head.lastSerial, head.firstBlock, head.open().firstSerial());
+        ChannelHead head = ChannelHead.readWithoutRuns(channel, store.get(Keys.head(channel)));
+        return new Extent(head.firstSerial, head.lastSerial);
     }
 }

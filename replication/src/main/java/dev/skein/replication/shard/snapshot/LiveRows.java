@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.shard.channel.KeyTable;
 import dev.skein.replication.shard.dedup.IdBlocks;
+import dev.skein.replication.shard.dedup.LegacyIdRows;
 import dev.skein.replication.shard.dedup.Producer;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
-import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.snapshot.SnapshotFile.SnapshotRows;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
 import java.io.IOException;
+import java.util.Map;
 
 /**
  * Enumerates a table for a snapshot. Several tables delete a row for nearly every publish, and the store keeps those
@@ -27,8 +28,7 @@ final class LiveRows {
     static void forEach(StoreReader view, byte table, SnapshotRows rows) throws IOException {
         switch (table) {
             case Keys.SEQUENCES -> forEach(view, Keys.PRODUCERS, (key, row) -> sequences(view, key, row, rows));
-            case Keys.MESSAGE_IDS ->
-                forEach(view, Keys.ID_EXPIRY, (key, row) -> ids(view, Keys.number(key), row, rows));
+            case Keys.MESSAGE_IDS -> forEach(view, Keys.ID_EXPIRY, (key, row) -> ids(view, key, row, rows));
             case Keys.KEYED ->
                 forEach(view, Keys.LATEST, (key, row) -> rows.row(KeyTable.keyedKey(key, row), KeyTable.keyedRow(key)));
             case Keys.ID_EXPIRY -> {
@@ -64,16 +64,9 @@ final class LiveRows {
                 rows);
     }
 
-    private static void ids(StoreReader view, long index, byte[] expiry, SnapshotRows rows) throws IOException {
-        RowReader ids = new RowReader(expiry);
-        ids.number();
-        for (int left = ids.count(); left > 0; left--) {
-            byte[] key = Keys.messageId(ids.text(), ids.bytes());
-            byte[] row = view.get(key);
-            // An id that was used again belongs to the later entry.
-            if (row != null && new RowReader(row).number() == index) {
-                rows.row(key, row);
-            }
+    private static void ids(StoreReader view, byte[] key, byte[] expiry, SnapshotRows rows) throws IOException {
+        for (Map.Entry<byte[], byte[]> id : LegacyIdRows.idsOf(view, key, expiry)) {
+            rows.row(id.getKey(), id.getValue());
         }
     }
 
