@@ -78,6 +78,15 @@ class ArchitectureTest {
     }
 
     @Test
+    void noPartsOfReplicationFormACycle() {
+        // Here a package and its children are one slice.
+        slices().matching("dev.skein.replication.(*)..")
+                .should()
+                .beFreeOfCycles()
+                .check(skein);
+    }
+
+    @Test
     void everyPackageOfTheServerIsInALayer() {
         classes()
                 .that()

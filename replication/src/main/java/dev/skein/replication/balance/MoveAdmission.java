@@ -2,7 +2,7 @@ package dev.skein.replication.balance;
 
 import dev.skein.proto.admin.v1.AbsentNode;
 import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.replication.balance.plan.Move;
+import dev.skein.replication.plan.Move;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -2,9 +2,9 @@ package dev.skein.replication.balance;
 
 import dev.skein.core.ShardId;
 import dev.skein.replication.ClusterLoad;
-import dev.skein.replication.balance.plan.Conditions;
-import dev.skein.replication.balance.plan.NodeCondition;
-import dev.skein.replication.balance.plan.NodeCondition.Health;
+import dev.skein.replication.plan.Conditions;
+import dev.skein.replication.plan.NodeCondition;
+import dev.skein.replication.plan.NodeCondition.Health;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

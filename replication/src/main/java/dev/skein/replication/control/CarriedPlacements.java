@@ -11,7 +11,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NamespacePlacements;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.Placements;
-import dev.skein.replication.balance.plan.Move;
+import dev.skein.replication.plan.Move;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

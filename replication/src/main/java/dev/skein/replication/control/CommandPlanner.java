@@ -6,7 +6,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.balance.plan.Conditions;
+import dev.skein.replication.plan.Conditions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;

@@ -8,7 +8,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.balance.plan.Planner;
+import dev.skein.replication.plan.Planner;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -9,12 +9,12 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.RemoveLostNodes;
-import dev.skein.replication.balance.plan.Plan;
-import dev.skein.replication.balance.plan.Planner;
 import dev.skein.replication.control.LostNodes;
 import dev.skein.replication.control.PlannedCommands;
 import dev.skein.replication.control.SurvivorPlacement;
 import dev.skein.replication.control.Topology;
+import dev.skein.replication.plan.Plan;
+import dev.skein.replication.plan.Planner;
 import java.util.List;
 import java.util.Set;
 

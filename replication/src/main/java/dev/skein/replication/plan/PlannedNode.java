@@ -1,7 +1,7 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.balance.plan.NodeCondition.Health;
+import dev.skein.replication.plan.NodeCondition.Health;
 import java.util.ArrayList;
 import java.util.List;
 

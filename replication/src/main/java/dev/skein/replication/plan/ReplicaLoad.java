@@ -1,6 +1,6 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
-import dev.skein.replication.balance.plan.Move.Cause;
+import dev.skein.replication.plan.Move.Cause;
 import java.util.List;
 import java.util.function.ToLongFunction;
 

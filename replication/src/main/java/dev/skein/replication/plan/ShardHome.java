@@ -1,4 +1,4 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 /**
  * Where a shard of a namespace with an automatic home should be led.

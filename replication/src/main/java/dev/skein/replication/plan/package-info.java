@@ -5,6 +5,6 @@
  * <p>Start at {@code Planner}.
  */
 @NullMarked
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import dev.skein.core.Checks;
 import java.util.Comparator;

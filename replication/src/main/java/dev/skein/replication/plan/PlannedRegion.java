@@ -1,6 +1,6 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
-import dev.skein.replication.balance.plan.NodeCondition.Health;
+import dev.skein.replication.plan.NodeCondition.Health;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import dev.skein.core.Checks;
-import dev.skein.replication.balance.plan.Move.Cause;
-import dev.skein.replication.balance.plan.Plan.Obstacle;
+import dev.skein.replication.plan.Move.Cause;
+import dev.skein.replication.plan.Plan.Obstacle;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.admin.v1.SurvivalGoal;
-import dev.skein.replication.balance.plan.Move.Cause;
+import dev.skein.replication.plan.Move.Cause;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;

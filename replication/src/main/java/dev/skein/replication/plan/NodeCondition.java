@@ -1,4 +1,4 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 /**
  * What was observed about a storage node.

@@ -1,10 +1,10 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import static dev.skein.proto.admin.v1.SurvivalGoal.SURVIVAL_GOAL_REGION;
 import static dev.skein.proto.admin.v1.SurvivalGoal.SURVIVAL_GOAL_ZONE;
-import static dev.skein.replication.balance.plan.SimulatedCluster.copies;
-import static dev.skein.replication.balance.plan.SimulatedCluster.fewestCopies;
-import static dev.skein.replication.balance.plan.SimulatedCluster.spec;
+import static dev.skein.replication.plan.SimulatedCluster.copies;
+import static dev.skein.replication.plan.SimulatedCluster.fewestCopies;
+import static dev.skein.replication.plan.SimulatedCluster.spec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +13,7 @@ import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.balance.plan.NodeCondition.Health;
+import dev.skein.replication.plan.NodeCondition.Health;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.skein.replication.balance.plan;
+package dev.skein.replication.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +11,7 @@ import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.balance.plan.NodeCondition.Health;
+import dev.skein.replication.plan.NodeCondition.Health;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
