@@ -54,9 +54,6 @@ final class ForwardLink {
     /** Connections of which nothing was heard until the next one may take as long as possible. */
     private static final int PATIENCE_DOUBLINGS_MAX = 3;
 
-    /** The peer sees only whole HTTP/2 frames of up to 16 KiB, which take 1.3 s each at 100 kbit/s. */
-    private static final long UPLOAD_SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-
     private static final long HELLO_CALL = 0;
 
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
@@ -66,7 +63,7 @@ final class ForwardLink {
     private final ManagedChannel channel;
     private final Loop loop;
     private final TimeSource time;
-    private final LargeForwards large = new LargeForwards();
+    private final ForwardRetries retries = new ForwardRetries();
 
     // Everything below is guarded by `this`.
     private final Map<Long, Call> calls = new LinkedHashMap<>();
@@ -103,7 +100,11 @@ final class ForwardLink {
     void propose(ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
         ForwardFrame.Builder frame =
                 ForwardFrame.newBuilder().setGroup(shard.group()).setSection(section.bytes());
-        large.send(section, whenDone, answer -> call(frame, answer));
+        retries.send(section, isBackedUp(), whenDone, answer -> call(frame, answer));
+    }
+
+    private synchronized boolean isBackedUp() {
+        return stream != null && stream.queue.isBackedUp();
     }
 
     /** Asks whether the node leads the shard: accepted without receipts, or refused with a hint. */
@@ -275,7 +276,8 @@ final class ForwardLink {
                 return;
             }
             if (!watched.isSilent()
-                    || (watched.queue.isUploading() && watched.silenceNanos() < UPLOAD_SILENCE_NANOS_MAX)) {
+                    || (watched.queue.isUploading()
+                            && watched.silenceNanos() < watched.queue.uploadSilenceNanosMax())) {
                 if (watched.queue.isOpen()) {
                     watched.sayHello();
                 }

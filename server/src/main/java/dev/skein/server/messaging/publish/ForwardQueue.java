@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.SendWindow;
 import dev.skein.proto.node.v1.ForwardFrame;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -15,6 +16,10 @@ final class ForwardQueue {
     static final long PROBE_CALL = Long.MAX_VALUE;
 
     private static final int UPLOAD_BYTES_MIN = 12 << 10;
+    private static final long UPLOAD_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** At 100 kbit/s. */
+    private static final long NANOS_PER_BYTE_MAX = 80_000;
 
     private final ArrayDeque<ForwardFrame> frames = new ArrayDeque<>();
     private final SendWindow window = new SendWindow();
@@ -43,6 +48,19 @@ final class ForwardQueue {
     /** Whether so much is on the link that a slow one delays the peer's responses. */
     boolean isUploading() {
         return window.probedBytes() > UPLOAD_BYTES_MIN;
+    }
+
+    /** Whether a new frame would wait, here or on a slow link. */
+    boolean isBackedUp() {
+        return !frames.isEmpty() || window.probedBytes() > 0;
+    }
+
+    /**
+     * How long the peer may be silent during an upload. It sees only whole HTTP/2 frames of up to 16 KiB, which take
+     * 1.3 s each at 100 kbit/s. A peer that joins no fragments answers nothing until a whole section has arrived.
+     */
+    long uploadSilenceNanosMax() {
+        return splits ? UPLOAD_SILENCE_NANOS : UPLOAD_SILENCE_NANOS + window.probedBytes() * NANOS_PER_BYTE_MAX;
     }
 
     void add(ForwardFrame frame, long nowNanos) {

@@ -52,6 +52,7 @@ class ForwardQueueTest {
         queue.open(false, 0);
 
         assertEquals(frame(1, 250_000), sent.get(0));
+        assertTrue(queue.uploadSilenceNanosMax() > TimeUnit.SECONDS.toNanos(20), "its time at 100 kbit/s");
     }
 
     @Test

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Lets a producer's retry of a large section wait for the copy that is still being forwarded. On a slow link, a copy
- * takes longer than an attempt's timeout, so no attempt would get a receipt, and each would lengthen the queue.
- * Thread-safe. The link's limits bound the table.
+ * Lets a producer's retry of a section wait for the copy that is still being forwarded. On a slow link, a large copy or
+ * the queue ahead of a small one takes longer than an attempt's timeout, so no attempt would get a receipt, and each
+ * would lengthen the queue. Thread-safe. The link's limits bound the table.
  */
-final class LargeForwards {
+final class ForwardRetries {
+    /** A smaller section that leaves at once is answered in time. */
     static final int BYTES_MIN = 8 << 10;
 
     /** Reached: further retries are forwarded. */
@@ -26,9 +27,16 @@ final class LargeForwards {
 
     private final Map<Key, Copy> copies = new HashMap<>();
 
-    /** @param forward sends the section, and must call its argument exactly once */
-    void send(SectionView section, Consumer<PublishOutcome> whenDone, Consumer<Consumer<PublishOutcome>> forward) {
-        if (section.size() < BYTES_MIN || section.producer().isEmpty()) {
+    /**
+     * @param queued whether the section would wait behind others
+     * @param forward sends the section, and must call its argument exactly once
+     */
+    void send(
+            SectionView section,
+            boolean queued,
+            Consumer<PublishOutcome> whenDone,
+            Consumer<Consumer<PublishOutcome>> forward) {
+        if ((section.size() < BYTES_MIN && !queued) || section.producer().isEmpty()) {
             forward.accept(whenDone);
             return;
         }

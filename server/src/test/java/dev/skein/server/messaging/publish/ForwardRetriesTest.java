@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class LargeForwardsTest {
+class ForwardRetriesTest {
     private static final PublishOutcome ACCEPTED = new PublishOutcome.Accepted(List.of());
 
-    private final LargeForwards forwards = new LargeForwards();
+    private final ForwardRetries forwards = new ForwardRetries();
     private final List<Consumer<PublishOutcome>> forwarded = new ArrayList<>();
     private final List<PublishOutcome> outcomes = new ArrayList<>();
 
@@ -32,6 +32,15 @@ class LargeForwardsTest {
     }
 
     @Test
+    void theRetryOfASmallSectionWaitsOnlyOnALinkThatIsBackedUp() throws Exception {
+        send("producer", "a", 1, false);
+        send("producer", "a", 1, true);
+        send("producer", "a", 1, true);
+
+        assertEquals(2, forwarded.size());
+    }
+
+    @Test
     void otherContentAndSectionsWithoutAProducerAreNoRetries() throws Exception {
         send("producer", "a");
         send("producer", "b");
@@ -42,13 +51,17 @@ class LargeForwardsTest {
     }
 
     private void send(String producer, String letter) throws InvalidProtocolBufferException {
+        send(producer, letter, ForwardRetries.BYTES_MIN, false);
+    }
+
+    private void send(String producer, String letter, int bytes, boolean queued) throws InvalidProtocolBufferException {
         Section.Builder section = Section.newBuilder()
                 .setProducer(ByteString.copyFromUtf8(producer))
                 .setFirstSequence(1);
         section.addChannelsBuilder()
                 .setChannel("default:room")
                 .addMessagesBuilder()
-                .setPayload(ByteString.copyFromUtf8(letter.repeat(LargeForwards.BYTES_MIN)));
-        forwards.send(SectionView.of(section.build().toByteString()), outcomes::add, forwarded::add);
+                .setPayload(ByteString.copyFromUtf8(letter.repeat(bytes)));
+        forwards.send(SectionView.of(section.build().toByteString()), queued, outcomes::add, forwarded::add);
     }
 }
