@@ -215,7 +215,7 @@ export class Skein {
 
   #page<T>(method: string, channel: string, { limit, before, consistent }: HistoryOptions): Promise<T> {
     const request = { channel, limit, before, includes: this.#knownSerial(channel), local: !consistent };
-    return this.#read([channel], (connection) => connection.call<T>(method, request));
+    return this.#read([channel], (connection) => connection.page<T>(method, request));
   }
 
   async #read<T>(channels: readonly string[], read: (connection: Connection) => Promise<T>): Promise<T> {

@@ -7,6 +7,8 @@ import { adapt, expireCalls } from './sdk.js';
 import type { Transport } from './transports.js';
 
 const TIMEOUT_MS = 10_000;
+/** The gateway may fetch a page over a slow link of its own, where a second request would only add to the queue. */
+const PAGE_TIMEOUT_MS = 30_000;
 /** Below the gateway's limits for unanswered commands. */
 const CALLS_MAX = 200;
 const SUBSCRIBES_MAX = 256;
@@ -34,6 +36,7 @@ export class Connection {
   /** The gateway's node, if it tells. */
   node?: string;
   readonly #calls = new Semaphore(CALLS_MAX);
+  #pages = 0;
 
   constructor(
     readonly route: Route,
@@ -74,6 +77,16 @@ export class Connection {
     return (await this.request((sdk) => sdk.rpc(method, data))).data as T;
   }
 
+  /** Calls a method whose response may be large. */
+  async page<T>(method: string, data: unknown): Promise<T> {
+    this.#pages++;
+    try {
+      return await this.call<T>(method, data);
+    } finally {
+      this.#pages--;
+    }
+  }
+
   /** Rejects only with a {@link SkeinError}. */
   request<T>(send: (sdk: Centrifuge) => Promise<T>): Promise<T> {
     return this.#calls.run(async () => {
@@ -107,7 +120,7 @@ export class Connection {
     const sentMs = performance.now();
     // A gateway of an earlier release refuses the method, which is a response too.
     await this.sdk.rpc('skein.ping', {}).catch(() => undefined);
-    expireCalls(this.sdk, sentMs - TIMEOUT_MS);
+    expireCalls(this.sdk, sentMs - (this.#pages > 0 ? PAGE_TIMEOUT_MS : TIMEOUT_MS));
   }
 
   #lost(reason: string, code: number = ErrorCode.connectionLost): SkeinError {

@@ -1,5 +1,6 @@
 package dev.skein.server.peer;
 
+import com.google.common.collect.MapMaker;
 import dev.skein.wire.ArrivingBytes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -7,26 +8,52 @@ import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A unary call whose response may be large. It has no deadline, and fails only after a time in which none of the
- * response has arrived. With a deadline, a page that is too large for a slow link would be requested for ever.
+ * A unary call whose response may be large. It has no deadline, and fails only after a time in which its connection has
+ * made no progress. With a deadline, a page that is too large for a slow link, or that waits behind other pages, would
+ * be requested for ever. Thread-safe.
  */
 final class Download {
     /** gRPC reports up to 16 KiB at a time, which takes 1.3 s at 100 kbit/s, and others share the link. */
     private static final long ARRIVING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private volatile long dueNanos;
+    /** A response that took this long from its first bytes to its last has delayed others. */
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private Download(Duration timeout) {
-        dueNanos = System.nanoTime() + timeout.toNanos();
+    /** Ends a call that the peer has lost, on a connection that stays busy. */
+    private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
+    private static final Map<Channel, Connection> CONNECTIONS =
+            new MapMaker().weakKeys().makeMap();
+
+    /** What the downloads from one peer share. Its monitor also guards their state. */
+    private static final class Connection {
+        /** Responses that have begun and not ended. */
+        int arriving;
+
+        long bytesNanos = System.nanoTime();
+        long slowEndNanos = bytesNanos;
     }
 
-    /** @param timeout for the first bytes of the response */
+    private final Connection connection;
+    private final long timeoutNanos;
+    private final long startNanos = System.nanoTime();
+    private boolean begun;
+    private boolean ended;
+    private long begunNanos;
+
+    private Download(Connection connection, Duration timeout) {
+        this.connection = connection;
+        this.timeoutNanos = timeout.toNanos();
+    }
+
+    /** @param timeout for the first bytes of the response, unless other responses occupy the link */
     static <Q, R> CompletableFuture<R> of(Channel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        Download download = new Download(timeout);
+        Download download = new Download(CONNECTIONS.computeIfAbsent(channel, first -> new Connection()), timeout);
         ClientCall<Q, R> call =
                 new ArrivingBytes(download::arrived).interceptCall(method, CallOptions.DEFAULT, channel);
         CompletableFuture<R> response = UnaryAnswer.of(answer -> ClientCalls.asyncUnaryCall(call, request, answer));
@@ -35,17 +62,51 @@ final class Download {
     }
 
     private void arrived() {
-        dueNanos = System.nanoTime() + ARRIVING_NANOS;
+        synchronized (connection) {
+            connection.bytesNanos = System.nanoTime();
+            if (!begun && !ended) {
+                begun = true;
+                begunNanos = connection.bytesNanos;
+                connection.arriving++;
+            }
+        }
+    }
+
+    private void end() {
+        synchronized (connection) {
+            ended = true;
+            if (begun) {
+                connection.arriving--;
+                if (connection.bytesNanos - begunNanos >= SLOW_NANOS) {
+                    connection.slowEndNanos = connection.bytesNanos;
+                }
+            }
+        }
+    }
+
+    private long leftNanos() {
+        long now = System.nanoTime();
+        synchronized (connection) {
+            long whileArriving = connection.arriving > 0 ? connection.bytesNanos + ARRIVING_NANOS - now : 0;
+            if (begun) {
+                return whileArriving;
+            }
+            long queued = Math.max(Math.min(whileArriving, timeoutNanos), connection.slowEndNanos + timeoutNanos - now);
+            return Math.max(startNanos + timeoutNanos - now, Math.min(queued, startNanos + WAIT_NANOS_MAX - now));
+        }
     }
 
     private void watch(ClientCall<?, ?> call, CompletableFuture<?> response) {
-        long leftNanos = dueNanos - System.nanoTime();
+        long leftNanos = leftNanos();
         if (leftNanos <= 0) {
+            end();
             call.cancel("the response has stalled", null);
             return;
         }
         response.copy().orTimeout(leftNanos, TimeUnit.NANOSECONDS).whenComplete((value, failure) -> {
-            if (!response.isDone()) {
+            if (response.isDone()) {
+                end();
+            } else {
                 watch(call, response);
             }
         });

@@ -39,6 +39,7 @@ class DownloadIT {
             .build();
 
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private final CompletableFuture<Void> written = new CompletableFuture<>();
     private Server server;
     private WireProxy wire;
     private ManagedChannel channel;
@@ -66,6 +67,16 @@ class DownloadIT {
     @Test
     void aResponseThatKeepsArrivingOutlastsTheTimeout() throws Exception {
         assertEquals(PAGE, download("large").get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aResponseThatWaitsBehindAnotherOutlastsTheTimeout() throws Exception {
+        CompletableFuture<ReadChannelResponse> first = download("large");
+        written.get(60, TimeUnit.SECONDS);
+        CompletableFuture<ReadChannelResponse> second = download("empty");
+
+        assertEquals(ReadChannelResponse.getDefaultInstance(), second.get(60, TimeUnit.SECONDS));
+        assertEquals(PAGE, first.get(60, TimeUnit.SECONDS));
     }
 
     @Test
@@ -97,6 +108,9 @@ class DownloadIT {
             }
             response.onNext(request.getChannel().equals("large") ? PAGE : ReadChannelResponse.getDefaultInstance());
             response.onCompleted();
+            if (request.getChannel().equals("large")) {
+                written.complete(null);
+            }
         }
     }
 }
