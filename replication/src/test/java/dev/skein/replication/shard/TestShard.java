@@ -42,10 +42,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 
-/**
- * A machine with a log of its own and a clock that stands still, for tests. Term 1 and the shipped feature level unless
- * said otherwise.
- */
+/** A state machine with its own log and a manual clock, for tests. Defaults to term 1 and the shipped feature level. */
 public final class TestShard {
 
     public static final ShardId ID = new ShardId("default", 3);
