@@ -13,6 +13,7 @@ import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.PublishRetries;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.read.BlockChecksums;
@@ -77,7 +78,9 @@ final class Proposer {
     private final EntrySpacing spacing = new EntrySpacing();
     private BooleanSupplier addsChecksums = () -> false;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+    private final PublishRetries retries = new PublishRetries();
 
+    private volatile boolean commitsAreLate;
     private long queueBytes;
     private int inFlight;
     private int presenceInFlight;
@@ -174,8 +177,12 @@ final class Proposer {
         return queueBytes;
     }
 
-    /** Queues a publish and proposes what may be proposed. */
+    /** Queues a publish, unless it is the retry of one that is in flight, and proposes what may be proposed. */
     void publish(SectionView section, Consumer<PublishOutcome> whenDone, Supplier<Error> whenClosed) {
+        retries.send(section, commitsAreLate, whenDone, told -> enqueue(section, told, whenClosed));
+    }
+
+    private void enqueue(SectionView section, Consumer<PublishOutcome> whenDone, Supplier<Error> whenClosed) {
         int bytes = section.size();
         Error refusal = null;
         synchronized (this) {
@@ -419,6 +426,7 @@ final class Proposer {
             bareInFlight -= entry.publishes.isEmpty() ? 1 : 0;
             long now = time.nanoTime();
             spacing.committed(now - entry.proposedNanos, now);
+            commitsAreLate = spacing.delayMillis() > Limits.COMMIT_DELAY_MS_MAX;
             proposeWhatMayGo();
         }
     }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.TimeSource;
 import dev.skein.core.testing.VirtualTime;
+import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
@@ -85,6 +87,24 @@ final class ProposerTest {
         proposed.get(1).applied(List.of(new PublishOutcome.Accepted(List.of())));
 
         assertEquals(1, heard.size());
+    }
+
+    @Test
+    void aRetryOfALargePublishInFlightIsNotProposedAgain() throws Exception {
+        List<PublishOutcome> heard = new ArrayList<>();
+        SectionView large =
+                SectionView.of(Section.parseFrom(section("x".repeat(100_000)).bytes()).toBuilder()
+                        .setProducer(ByteString.copyFromUtf8("producer"))
+                        .setFirstSequence(1)
+                        .build()
+                        .toByteString());
+        proposer.open(1);
+        proposer.publish(large, heard::add, Error::getDefaultInstance);
+        proposer.publish(large, heard::add, Error::getDefaultInstance);
+        apply(0, 1);
+
+        assertEquals(1, proposed.size());
+        assertEquals(2, heard.size());
     }
 
     @Test

@@ -181,13 +181,20 @@ class BadNetworkSystemTest {
         }
     }
 
-    /** The node may lose its leaderships and its client meanwhile. */
+    /**
+     * Each takes longer than one attempt, so the client retries it. A copy crosses the node's links twice: to two
+     * followers, or to the leader and back. The slow node may lose its leaderships, and each new leader may need a copy.
+     * So may a retry that arrives just after the commit.
+     */
     @Test
     void largePublishesThroughANodeOnASlowLinkAreStoredOnce() throws IOException {
         try (SkeinClient client = builder().build()) {
             client.publish("warm", noise(1)).join();
+            String node = client.stats().node().orElseThrow();
+            long termsBefore = sumOfTerms(client);
+            long before = bytesOfLinks(node);
             try (WanRemote wan = cluster.wan()) {
-                wan.change(Cut.off(client.stats().node().orElseThrow()), LinkChange.narrow(80_000));
+                wan.change(Cut.off(node), LinkChange.narrow(40_000));
             }
 
             // Between them, these channels have leaders on the other nodes too.
@@ -195,7 +202,9 @@ class BadNetworkSystemTest {
                 assertEquals(1, client.publish(channel, noise(250_000)).join().serial());
                 assertEquals(2, client.publish(channel, noise(1)).join().serial());
             }
-            assertEquals(0, client.stats().publishesResent());
+            long bytes = bytesOfLinks(node) - before;
+            long copies = 3 + 1 + sumOfTerms(client) - termsBefore;
+            assertTrue(bytes < 1.2 * copies * 2 * 250_000, () -> bytes + " bytes for " + copies + " copies");
         }
     }
 
@@ -213,6 +222,26 @@ class BadNetworkSystemTest {
             assertEquals(2, client.publish("room", noise(1)).join().serial());
             eventually(() -> assertEquals(List.of(1L, 2L), serials));
             assertNotEquals(lost, client.stats().node().orElseThrow());
+        }
+    }
+
+    private static long sumOfTerms(SkeinClient client) {
+        return client.admin().status(true).join().namespaces().stream()
+                .flatMap(namespace -> namespace.shardStatus().stream())
+                .mapToLong(shard -> shard.term())
+                .sum();
+    }
+
+    private static long bytesOfLinks(String node) throws IOException {
+        try (WanRemote wan = cluster.wan()) {
+            return wan.paths()
+                    .path("paths")
+                    .valueStream()
+                    .filter(path -> List.of(
+                                    path.path("from").asText(), path.path("to").asText())
+                            .contains(node))
+                    .mapToLong(path -> path.path("bytes").asLong())
+                    .sum();
         }
     }
 

@@ -10,6 +10,7 @@ import dev.skein.proto.node.v1.ForwardFrame;
 import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.PublishRetries;
 import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
@@ -63,7 +64,7 @@ final class ForwardLink {
     private final ManagedChannel channel;
     private final Loop loop;
     private final TimeSource time;
-    private final ForwardRetries retries = new ForwardRetries();
+    private final PublishRetries retries = new PublishRetries();
 
     // Everything below is guarded by `this`.
     private final Map<Long, Call> calls = new LinkedHashMap<>();

@@ -1,7 +1,6 @@
-package dev.skein.server.messaging.publish;
+package dev.skein.replication;
 
 import com.google.protobuf.ByteString;
-import dev.skein.replication.PublishOutcome;
 import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,15 +9,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Lets a producer's retry of a section wait for the copy that is still being forwarded. On a slow link, a large copy or
- * the queue ahead of a small one takes longer than an attempt's timeout, so no attempt would get a receipt, and each
- * would lengthen the queue. Thread-safe. The link's limits bound the table.
+ * Lets a producer's retry of a section wait for the copy that is still being forwarded or replicated. On a slow link, a
+ * large copy or the queue ahead of a small one takes longer than an attempt's timeout, so no attempt would get a
+ * receipt, and each would lengthen the queue. Thread-safe. The owner's limits on what is in flight bound the table.
  */
-final class ForwardRetries {
+public final class PublishRetries {
     /** A smaller section that leaves at once is answered in time. */
     static final int BYTES_MIN = 8 << 10;
 
-    /** Reached: further retries are forwarded. */
+    /** Reached: further retries are sent. */
     private static final int WAITING_MAX = 64;
 
     private record Key(ByteString producer, long firstSequence) {}
@@ -31,7 +30,7 @@ final class ForwardRetries {
      * @param queued whether the section would wait behind others
      * @param forward sends the section, and must call its argument exactly once
      */
-    void send(
+    public void send(
             SectionView section,
             boolean queued,
             Consumer<PublishOutcome> whenDone,
@@ -43,8 +42,24 @@ final class ForwardRetries {
         Key key = new Key(section.producer(), section.firstSequence());
         Copy own = new Copy(section.bytes(), new ArrayList<>(List.of(whenDone)));
         if (!joinsEarlier(key, own)) {
-            forward.accept(outcome -> finish(key, own).forEach(each -> each.accept(outcome)));
+            forward.accept(outcome -> tell(finish(key, own), outcome));
         }
+    }
+
+    private static void tell(List<Consumer<PublishOutcome>> waiting, PublishOutcome outcome) {
+        try {
+            waiting.get(0).accept(outcome);
+        } finally {
+            waiting.stream().skip(1).forEach(retry -> retry.accept(asDuplicate(outcome)));
+        }
+    }
+
+    private static PublishOutcome asDuplicate(PublishOutcome outcome) {
+        return outcome instanceof PublishOutcome.Accepted accepted
+                ? new PublishOutcome.Accepted(accepted.runs().stream()
+                        .map(run -> run.toBuilder().setDuplicate(true).build())
+                        .toList())
+                : outcome;
     }
 
     private synchronized boolean joinsEarlier(Key key, Copy own) {

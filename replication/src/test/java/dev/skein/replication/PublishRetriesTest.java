@@ -1,21 +1,21 @@
-package dev.skein.server.messaging.publish;
+package dev.skein.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.proto.client.v1.Section;
-import dev.skein.replication.PublishOutcome;
 import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class ForwardRetriesTest {
-    private static final PublishOutcome ACCEPTED = new PublishOutcome.Accepted(List.of());
+class PublishRetriesTest {
+    private static final PublishOutcome ACCEPTED = accepted(false);
 
-    private final ForwardRetries forwards = new ForwardRetries();
+    private final PublishRetries forwards = new PublishRetries();
     private final List<Consumer<PublishOutcome>> forwarded = new ArrayList<>();
     private final List<PublishOutcome> outcomes = new ArrayList<>();
 
@@ -24,7 +24,7 @@ class ForwardRetriesTest {
         send("producer", "a");
         send("producer", "a");
         forwarded.remove(0).accept(ACCEPTED);
-        assertEquals(List.of(ACCEPTED, ACCEPTED), outcomes);
+        assertEquals(List.of(ACCEPTED, accepted(true)), outcomes);
         assertEquals(0, forwarded.size());
 
         send("producer", "a");
@@ -50,8 +50,13 @@ class ForwardRetriesTest {
         assertEquals(4, forwarded.size());
     }
 
+    private static PublishOutcome accepted(boolean duplicate) {
+        return new PublishOutcome.Accepted(List.of(
+                ReceiptRun.newBuilder().addSerials(1).setDuplicate(duplicate).build()));
+    }
+
     private void send(String producer, String letter) throws InvalidProtocolBufferException {
-        send(producer, letter, ForwardRetries.BYTES_MIN, false);
+        send(producer, letter, PublishRetries.BYTES_MIN, false);
     }
 
     private void send(String producer, String letter, int bytes, boolean queued) throws InvalidProtocolBufferException {
