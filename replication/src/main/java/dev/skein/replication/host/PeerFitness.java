@@ -26,6 +26,7 @@ final class PeerFitness implements LeaderChoice.Sight {
     private final Map<NodeId, Long> upSince = new HashMap<>();
     private final Map<NodeId, Probation> probations = new HashMap<>();
     private final Map<NodeId, Long> strandedSince = new HashMap<>();
+    private final Map<NodeId, ReachBackoff> backoffs = new HashMap<>();
     private List<NodeId> stranded = List.of();
 
     PeerFitness(NodeId self, RaftLinks links, TimeSource time) {
@@ -40,12 +41,15 @@ final class PeerFitness implements LeaderChoice.Sight {
      */
     List<State> observe(List<NodeId> nodes) {
         nodes.forEach(links::connect);
-        probations.keySet().retainAll(Set.copyOf(nodes));
+        Set<NodeId> members = Set.copyOf(nodes);
+        probations.keySet().retainAll(members);
+        backoffs.keySet().retainAll(members);
         boolean hearsAny = nodes.stream().anyMatch(links::hears);
         nodes.forEach(node -> updateProbation(node, hearsAny));
         updateStranded(nodes);
         return nodes.stream()
-                .map(node -> new State(isFit(node), isTrusted(node), canLead(node), links.unheardBy(node)))
+                .map(node -> new State(
+                        isFit(node), isTrusted(node), canLead(node), isTolerated(node), links.unheardBy(node)))
                 .toList();
     }
 
@@ -55,11 +59,24 @@ final class PeerFitness implements LeaderChoice.Sight {
         List<NodeId> missed = nodes.stream()
                 .filter(node -> !links.hears(node) && reached.stream().anyMatch(peer -> links.saysItHears(peer, node)))
                 .toList();
+        reached.forEach(node -> backoff(node, now).reached(now));
+        missed.forEach(node -> backoff(node, now).missed(now));
         strandedSince.keySet().retainAll(missed);
         missed.forEach(node -> strandedSince.putIfAbsent(node, now));
         stranded = missed.stream()
                 .filter(node -> now - strandedSince.getOrDefault(node, now) >= STRANDED_NANOS)
+                .filter(node -> !isTolerated(node))
                 .toList();
+    }
+
+    private ReachBackoff backoff(NodeId node, long nowNanos) {
+        return backoffs.computeIfAbsent(node, unknown -> new ReachBackoff(nowNanos));
+    }
+
+    /** Whether a node is unreachable, and the choice of a leader must not consider that yet. */
+    private boolean isTolerated(NodeId node) {
+        ReachBackoff backoff = backoffs.get(node);
+        return backoff != null && backoff.isWaiting(time.nanoTime()) && !links.hears(node);
     }
 
     @Override
@@ -88,10 +105,13 @@ final class PeerFitness implements LeaderChoice.Sight {
     }
 
     /** What the choice of a leader knows about one node. */
-    record State(boolean fit, boolean trusted, boolean canLead, List<String> unreachable) {}
+    record State(boolean fit, boolean trusted, boolean canLead, boolean tolerated, List<String> unreachable) {}
 
     @Override
     public boolean hears(NodeId node, NodeId other) {
+        if (isTolerated(other)) {
+            return true;
+        }
         if (node.equals(self)) {
             return links.hears(other);
         }
