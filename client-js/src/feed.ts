@@ -61,6 +61,7 @@ export class Feed {
     const subscriber = new Subscriber(options, this.#added++, (leaving) => this.#remove(leaving));
     if (subscriber.tokens && !this.closed) {
       void this.#joinWithToken(subscriber, subscriber.tokens);
+      this.#reserveForWaiting();
     } else {
       this.#join(subscriber);
     }
@@ -138,6 +139,12 @@ export class Feed {
         this.#join(subscriber);
       }
     }
+  }
+
+  /** The client may publish while they wait for their tokens, and they must get those messages. */
+  #reserveForWaiting(): void {
+    const start = this.live ? this.position : undefined;
+    this.#waiting.forEach((subscriber) => start && subscriber.reserve(start, this.#backlogEnd));
   }
 
   #join(subscriber: Subscriber): void {
@@ -294,6 +301,7 @@ export class Feed {
     this.position = start;
     this.live = true;
     this.#refusals = 0;
+    this.#reserveForWaiting();
     this.#subscribers.forEach((subscriber) => subscriber.admitted());
     this.changed();
     this.#subscribers.forEach((subscriber) => subscriber.follow(start, this.#backlogEnd));

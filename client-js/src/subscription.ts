@@ -77,12 +77,17 @@ export class Subscriber implements Subscription {
     this.#lost = true;
   }
 
+  /** Fixes where it starts, unless it has a position. */
+  reserve(start: Position, backlogEnd: number): Position {
+    return (this.position ??= { epoch: start.epoch, serial: Math.max(start.serial, backlogEnd) });
+  }
+
   /** The feed continues after this position. */
   follow(start: Position, backlogEnd: number): void {
     const lost = this.#lost;
     this.#lost = false;
     this.#hasStarted = true;
-    this.position = { epoch: start.epoch, serial: this.position?.serial ?? Math.max(start.serial, backlogEnd) };
+    this.position = { epoch: start.epoch, serial: this.reserve(start, backlogEnd).serial };
     this.#started.resolve(this.position);
     notify(lost && !this.#closed ? this.options.onReset : undefined, this.position);
   }

@@ -145,6 +145,21 @@ test('subscriptions to one channel have their own positions', async (t) => {
   assert.deepEqual(serials(foreign), [1, 2, 3, 4].slice(resets[0].serial));
 });
 
+test('a second subscription gets what was published while it waited for its token', async (t) => {
+  const ann = connect(t, 'ann');
+  const first = await follow(ann, 'awaited');
+  const second = [];
+  const token = async () => {
+    await eventually(() => first.length === 1);
+    return signer.subscriptionToken({ user: 'ann', channel: 'awaited', allow: ['publish'] });
+  };
+  ann.subscribe('awaited', { token, onMessage: ({ data }) => second.push(data) });
+  await ann.publish('awaited', 'own');
+
+  await eventually(() => second.length === 1);
+  assert.deepEqual([first.length, second], [1, ['own']]);
+});
+
 test('the token function of one subscription does not stop another of its channel', async (t) => {
   const ann = connect(t, 'ann');
   const messages = await follow(ann, 'undisturbed');
