@@ -235,10 +235,12 @@ export class Skein {
     }
   }
 
+  /** Every request begins here. */
   #checkOpen(): void {
     if (this.#status.state === 'closed') {
       throw toError(this.#status.error);
     }
+    this.#router.wake();
   }
 
   #changed(error?: SkeinError): void {

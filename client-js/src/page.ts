@@ -5,6 +5,11 @@ export function isHidden(): boolean {
   return scope.document?.visibilityState === 'hidden';
 }
 
+/** Reaches the same site's other pages and clients. Only a browser has those. */
+export function openTabChannel(name: string): BroadcastChannel | undefined {
+  return scope.document && typeof BroadcastChannel !== 'undefined' ? new BroadcastChannel(name) : undefined;
+}
+
 export interface PageListener {
   /** The device has a network again, perhaps another one. */
   online(): void;

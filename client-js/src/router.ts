@@ -4,8 +4,9 @@ import { Connection, type ConnectionListener, type Route } from './connection.js
 import { dial } from './dial.js';
 import { check, ErrorCode, SkeinError, toError } from './errors.js';
 import { type Identity, subjectOf } from './identity.js';
-import { type PageListener, watchPage } from './page.js';
+import { isHidden, type PageListener, watchPage } from './page.js';
 import { Regions } from './regions.js';
+import { Need, StreamLimit, STREAMS_MAX } from './stream-limit.js';
 import { Survey } from './survey.js';
 import { TokenSource } from './token.js';
 import { type TransportOptions, Transports } from './transports.js';
@@ -23,6 +24,8 @@ const SAME_NODE_SILENCE_MS = 5_000;
 const STANDBY_POLL_MS = 50;
 /** An older attempt to connect may be waiting for a network that is gone. */
 const STALE_ATTEMPT_MS = 1_000;
+/** For how long a client leaves the browser's connections to other tabs. */
+const PAUSE_MS = { hidden: 30_000, visible: 5_000, sending: 1_000 };
 
 export interface RouterOptions extends TransportOptions {
   /** Base URLs, such as `https://eu.chat.example.com`. Give one for each region; the client learns the rest. */
@@ -56,9 +59,12 @@ export class Router implements ConnectionListener, PageListener {
   readonly #tokens?: TokenSource;
   readonly #closing = new AbortController();
   readonly #retry = new Timer();
+  readonly #streams = new Map<Connection, StreamLimit>();
   readonly #heartbeatMs: number;
   readonly #unwatchPage: () => void;
   #survey?: Survey;
+  /** When it closed its stream for other tabs, until it connects again. */
+  #pausedMs?: number;
   /** The attempt to replace a lost or silent connection. */
   #attempt?: { aborter: AbortController; sinceMs: number };
   #failures = 0;
@@ -87,14 +93,14 @@ export class Router implements ConnectionListener, PageListener {
   }
 
   closed(connection: Connection, error: SkeinError): void {
+    this.#streams.get(connection)?.stop();
+    this.#streams.delete(connection);
     if (error.code === ErrorCode.tokenExpired && typeof this.options.token === 'string') {
       this.listener.refused(new SkeinError(error.code, 'token: expired (expected: a function that fetches one)'));
     } else if (error.code === ErrorCode.tokenExpired) {
       this.#tokens?.refused(true);
     } else if (connection === this.connection) {
-      this.connection = undefined;
-      this.region = undefined;
-      this.#survey?.stop();
+      this.#release();
       this.#regions.failed(connection.route.url);
       this.#failures = Date.now() - this.#connectedMs > STABLE_MS ? 0 : this.#failures;
       this.#failed(error);
@@ -122,12 +128,56 @@ export class Router implements ConnectionListener, PageListener {
     void this.#reconnect();
   }
 
+  /** The application needs a connection. */
+  wake(): void {
+    if (this.#pausedMs !== undefined) {
+      this.#retry.set(this.#pausedMs + PAUSE_MS.sending - Date.now(), () => void this.#reconnect());
+    }
+  }
+
   close(): void {
     this.#closing.abort();
+    this.#pausedMs = undefined;
     this.#attempt?.aborter.abort();
     this.#unwatchPage();
     this.#retry.clear();
     this.connection?.close();
+  }
+
+  #release(): void {
+    this.connection = undefined;
+    this.region = undefined;
+    this.#survey?.stop();
+  }
+
+  #limitStream(connection: Connection): void {
+    if (connection.route.transport === 'http_stream' && !connection.error) {
+      const listener = { need: () => this.#need(connection), pause: () => this.#pause(connection) };
+      this.#streams.set(connection, new StreamLimit(connection, listener));
+    }
+  }
+
+  #need(connection: Connection): Need {
+    const idle = isHidden() ? Need.hidden : Need.visible;
+    const inUse = this.listener.hasUnsent() ? Need.sending : idle;
+    return connection === this.connection ? inUse : Need.standby;
+  }
+
+  #pause(connection: Connection): void {
+    if (connection !== this.connection) {
+      connection.close();
+      return;
+    }
+    const text = `${connection.route.url}: paused for other tabs, because ${STREAMS_MAX} HTTP streams block a browser`;
+    const error = new SkeinError(ErrorCode.connectionLost, text, { temporary: true });
+    this.#release();
+    this.#attempt?.aborter.abort();
+    this.#attempt = undefined;
+    connection.close(error);
+    this.#pausedMs = Date.now();
+    const idleMs = isHidden() ? PAUSE_MS.hidden : PAUSE_MS.visible;
+    this.#retry.set(this.listener.hasUnsent() ? PAUSE_MS.sending : idleMs, () => void this.#reconnect());
+    this.listener.changed(error);
   }
 
   /** If one connection after the other seems silent, the client's own link is slow. */
@@ -143,6 +193,7 @@ export class Router implements ConnectionListener, PageListener {
     if (this.#attempt || this.#isServed()) {
       return;
     }
+    this.#pausedMs = undefined;
     const aborter = new AbortController();
     const { signal } = aborter;
     this.#attempt = { aborter, sinceMs: Date.now() };
@@ -182,6 +233,7 @@ export class Router implements ConnectionListener, PageListener {
 
   async #connect(routes: Route[], signal: AbortSignal, isStillWanted: () => boolean): Promise<void> {
     const { next, subject } = await this.#open(routes, signal);
+    this.#limitStream(next);
     const isWanted = () => !signal.aborted && isStillWanted();
     while (isWanted() && !next.error && this.#mayRecover(next)) {
       await sleep(STANDBY_POLL_MS);

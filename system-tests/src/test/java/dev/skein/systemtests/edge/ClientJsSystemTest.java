@@ -189,6 +189,16 @@ class ClientJsSystemTest {
         assertWrote("ann", 3, "reload");
     }
 
+    @Test
+    void moreHttpStreamsThanTheBrowserHasConnectionsAllSendAndReceive() throws IOException {
+        Page ann = open("ann", "eu", "streams");
+
+        ann.evaluate("window.streams = Array.from({length: 8}, (_, i) => openStream(i)), 0");
+
+        ann.await("streams.every((received) => received.length === 8)");
+        assertTranscript(ann, "streams", 8);
+    }
+
     private static Page open(String user, String region, String channel) throws IOException {
         assumeTrue(hasChromium, "there is no Chromium for this machine");
         String query = "?gateway=%s&region=%s&user=%s&channel=%s&token=%s"
