@@ -80,13 +80,19 @@ final class ControlFault implements Fault {
                 } while (Pause.upTo(STORM_MILLIS, untilNanos));
             }
             case SNAPSHOTS -> {
+                // Raft truncates its log at the snapshot before the newest, so one would leave the log whole.
+                snapshotAll();
                 do {
-                    for (String each : ground.nodes()) {
-                        ask(() -> admin(each).snapshot());
-                    }
+                    snapshotAll();
                 } while (Pause.upTo(SNAPSHOT_MILLIS, untilNanos));
             }
             default -> Pause.until(untilNanos);
+        }
+    }
+
+    private void snapshotAll() throws IOException, InterruptedException {
+        for (String each : ground.nodes()) {
+            ask(() -> admin(each).snapshot());
         }
     }
 
