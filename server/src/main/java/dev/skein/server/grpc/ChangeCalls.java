@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.messaging.source.FoldedReads;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
@@ -26,12 +27,13 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
     public void foldedHistory(FoldedHistoryRequest request, StreamObserver<FoldedHistoryResponse> out) {
         List<String> channels = List.of(request.getChannel());
         String user = user(request.getUser());
+        FoldedReads ofCall = reads.cancelledWith(Context.current());
         unary.read(
                 out,
                 channels,
                 true,
                 caller -> new ChangeRights(caller).mayRead(channels, request.getUser()),
-                () -> reads.page(
+                () -> ofCall.page(
                         request.toBuilder().setUser(user).build(),
                         Limits.HISTORY_PAGE_MAX,
                         Limits.HISTORY_PAGE_BYTES_MAX));

@@ -32,6 +32,7 @@ import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -125,12 +126,13 @@ final class UnaryCalls {
 
     void history(HistoryRequest request, StreamObserver<HistoryResponse> caller) {
         Page<HistoryResponse> out = new Page<>((ServerCallStreamObserver<HistoryResponse>) caller);
+        ChannelReads ofCall = reads.cancelledWith(Context.current());
         readChannel(request.getChannel(), out, (channel, shard) -> {
             String wrong = wrong(request);
             return wrong != null
                     ? CompletableFuture.failedFuture(
                             new ReplicationException(Errors.of(Reason.REASON_INVALID_ARGUMENT, wrong)))
-                    : page(request, channel, shard).thenApply(page -> history(request, page));
+                    : page(ofCall, request, channel, shard).thenApply(page -> history(request, page));
         });
     }
 
@@ -275,7 +277,8 @@ final class UnaryCalls {
     }
 
     /** A backward page without a start begins at the newest message, which must be asked for first. */
-    private CompletableFuture<ChannelPage> page(HistoryRequest request, ChannelName channel, ShardId shard) {
+    private static CompletableFuture<ChannelPage> page(
+            ChannelReads reads, HistoryRequest request, ChannelName channel, ShardId shard) {
         boolean linearizable = !request.getAllowStale();
         Function<Long, ChannelQuery> query = from -> new ChannelQuery(
                 channel.full(),

@@ -72,6 +72,11 @@ final class Attempts<T> {
             refused(error);
             return;
         }
+        if (calls.isCancelled()) {
+            // That is no failure of the node.
+            giveUp(error);
+            return;
+        }
         tried.add(node);
         firstError = Objects.requireNonNullElse(firstError, error);
         mayHaveTakenEffect |= call.writes && isUnknown(error);

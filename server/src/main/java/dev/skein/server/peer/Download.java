@@ -5,6 +5,7 @@ import dev.skein.wire.ArrivingBytes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
@@ -51,12 +52,16 @@ final class Download {
         this.timeoutNanos = timeout.toNanos();
     }
 
-    /** @param timeout for the first bytes of the response, unless other responses occupy the link */
-    static <Q, R> CompletableFuture<R> of(Channel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        Download download = new Download(CONNECTIONS.computeIfAbsent(channel, first -> new Connection()), timeout);
+    /** The peer's timeout is for the first bytes of the response, unless other responses occupy the link. */
+    static <Q, R> CompletableFuture<R> of(Peer peer, MethodDescriptor<Q, R> method, Q request) {
+        Connection connection = CONNECTIONS.computeIfAbsent(peer.channel(), first -> new Connection());
+        Download download = new Download(connection, peer.timeout());
         ClientCall<Q, R> call =
-                new ArrivingBytes(download::arrived).interceptCall(method, CallOptions.DEFAULT, channel);
+                new ArrivingBytes(download::arrived).interceptCall(method, CallOptions.DEFAULT, peer.channel());
         CompletableFuture<R> response = UnaryAnswer.of(answer -> ClientCalls.asyncUnaryCall(call, request, answer));
+        Context.CancellationListener abandon = cancelled -> call.cancel("the requester has left", null);
+        peer.requester().addListener(abandon, Runnable::run);
+        response.whenComplete((value, failure) -> peer.requester().removeListener(abandon));
         download.watch(call, response);
         return response;
     }

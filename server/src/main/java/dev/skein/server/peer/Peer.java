@@ -6,6 +6,7 @@ import dev.skein.replication.ReplicationException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -18,8 +19,13 @@ import java.util.function.Function;
  * Another node, as the target of one attempt.
  *
  * @param timeout of each call
+ * @param requester its cancellation ends the downloads
  */
-public record Peer(NodeId node, ManagedChannel channel, Duration timeout) {
+public record Peer(NodeId node, ManagedChannel channel, Duration timeout, Context requester) {
+
+    public Peer(NodeId node, ManagedChannel channel, Duration timeout) {
+        this(node, channel, timeout, Context.ROOT);
+    }
 
     /** Makes a unary call. The future fails with the call's status. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
@@ -33,7 +39,7 @@ public record Peer(NodeId node, ManagedChannel channel, Duration timeout) {
 
     /** The same for a read with a large response. The timeout ends with the response's first bytes. */
     public <Q, R> CompletableFuture<R> download(MethodDescriptor<Q, R> method, Q request, Function<R, Error> refusal) {
-        return unlessRefused(Download.of(channel, method, request, timeout), refusal);
+        return unlessRefused(Download.of(this, method, request), refusal);
     }
 
     private static <R> CompletableFuture<R> unlessRefused(CompletableFuture<R> call, Function<R, Error> refusal) {

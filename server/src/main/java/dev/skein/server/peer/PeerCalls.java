@@ -10,6 +10,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.loop.Loop;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class PeerCalls {
     private final PeerChannels channels;
     private final Timers timers;
     private final TimeSource time;
+    private final Context requester;
 
     /** Runs retries and the timeouts of local attempts. */
     public interface Timers {
@@ -49,10 +51,23 @@ public final class PeerCalls {
     public record Responses<T>(Map<String, T> byNode, List<String> unreached) {}
 
     public PeerCalls(Locations locations, PeerChannels channels, Timers timers, TimeSource time) {
+        this(locations, channels, timers, time, Context.ROOT);
+    }
+
+    private PeerCalls(Locations locations, PeerChannels channels, Timers timers, TimeSource time, Context requester) {
+        this.requester = requester;
         this.locations = locations;
         this.channels = channels;
         this.timers = timers;
         this.time = time;
+    }
+
+    /**
+     * The same for the reads of one client. Once its context is cancelled, its downloads end and nothing is retried, so
+     * that pages for which nobody waits do not occupy a link.
+     */
+    public PeerCalls cancelledWith(Context client) {
+        return new PeerCalls(locations, channels, timers, time, client);
     }
 
     /** Calls the leader of a shard, also in a namespace that is being restored. */
@@ -111,10 +126,14 @@ public final class PeerCalls {
                     .orElseThrow(() -> new ReplicationException(
                             Reason.REASON_NO_REPLICA, Checks.text("node", node, "one whose address is known")));
             return call.remote.apply(
-                    new Peer(node, channel, Objects.requireNonNullElse(call.attemptTimeout, timeLeft)));
+                    new Peer(node, channel, Objects.requireNonNullElse(call.attemptTimeout, timeLeft), requester));
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }
+    }
+
+    boolean isCancelled() {
+        return requester.isCancelled();
     }
 
     void schedule(long delayMillis, Runnable task) {

@@ -12,8 +12,10 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ReadChannelRequest;
 import dev.skein.proto.node.v1.ReadChannelResponse;
 import dev.skein.replication.jraft.rpc.WireProxy;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -40,6 +42,7 @@ class DownloadIT {
 
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     private final CompletableFuture<Void> written = new CompletableFuture<>();
+    private final Context.CancellableContext requester = Context.ROOT.withCancellation();
     private Server server;
     private WireProxy wire;
     private ManagedChannel channel;
@@ -89,8 +92,18 @@ class DownloadIT {
         cancelled.get(60, TimeUnit.SECONDS);
     }
 
+    @Test
+    void aResponseStopsWhenItsRequesterLeaves() throws Exception {
+        CompletableFuture<ReadChannelResponse> abandoned = download("large");
+        written.get(60, TimeUnit.SECONDS);
+        requester.cancel(null);
+
+        ExecutionException failure = assertThrows(ExecutionException.class, () -> abandoned.get(60, TimeUnit.SECONDS));
+        assertEquals("the requester has left", Status.fromThrowable(failure).getDescription());
+    }
+
     private CompletableFuture<ReadChannelResponse> download(String name) {
-        return new Peer(new NodeId("far"), channel, TIMEOUT)
+        return new Peer(new NodeId("far"), channel, TIMEOUT, requester)
                 .download(NodeServiceGrpc.getReadChannelMethod(), request(name), ReadChannelResponse::getError);
     }
 

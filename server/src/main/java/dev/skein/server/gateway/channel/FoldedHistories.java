@@ -10,11 +10,18 @@ import dev.skein.proto.edge.v1.ApiUnreadResult;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import io.grpc.Context;
 import java.util.concurrent.CompletableFuture;
 
 /** Folded history and unread counts for clients and the server API, after the permissions were checked. Thread-safe. */
 public record FoldedHistories(EdgeParts parts) {
     public CompletableFuture<ApiFoldedHistoryResult> page(ApiFoldedHistoryRequest request, String user) {
+        return page(request, user, Context.ROOT);
+    }
+
+    /** @param client its cancellation ends the read */
+    public CompletableFuture<ApiFoldedHistoryResult> page(
+            ApiFoldedHistoryRequest request, String user, Context client) {
         FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder()
                 .setChannel(PrivateChannels.normalize(request.getChannel()))
                 .setBefore(request.getBefore())
@@ -24,6 +31,7 @@ public record FoldedHistories(EdgeParts parts) {
                 .setUser(user)
                 .build();
         return parts.folded()
+                .cancelledWith(client)
                 .page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
                 .thenApply(ApiChanges::page);
     }

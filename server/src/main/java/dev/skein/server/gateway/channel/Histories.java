@@ -19,6 +19,7 @@ import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Positions;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
+import io.grpc.Context;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +31,16 @@ public final class Histories {
     private static final int PAGE_DEFAULT = 50;
 
     private final EdgeParts parts;
+    private final ChannelReads reads;
 
     public Histories(EdgeParts parts) {
+        this(parts, Context.ROOT);
+    }
+
+    /** @param client its cancellation ends the reads */
+    public Histories(EdgeParts parts, Context client) {
         this.parts = parts;
+        this.reads = parts.fanout().reads().cancelledWith(client);
     }
 
     /** What a read came to. */
@@ -58,7 +66,6 @@ public final class Histories {
 
     /** The same for a valid {@code skein.history}, newest first. */
     public CompletableFuture<Answer> read(RpcHistoryRequest request) {
-        ChannelReads reads = parts.fanout().reads();
         long from = request.getBefore() == 0 ? ChannelQuery.NEWEST : request.getBefore() - 1;
         long needed = Math.max(request.getIncludes(), request.getBefore() - 1);
         int limit = request.getLimit() == 0 ? PAGE_DEFAULT : request.getLimit();
@@ -97,7 +104,6 @@ public final class Histories {
     }
 
     private CompletableFuture<Answer> read(HistoryRequest request, ChannelName channel, ShardId shard) {
-        ChannelReads reads = parts.fanout().reads();
         return reads.head(shard, channel.full(), true).thenCompose(extent -> {
             if (!isValid(request.getSince(), extent)) {
                 return refused(Refusal.UNRECOVERABLE_POSITION.error());

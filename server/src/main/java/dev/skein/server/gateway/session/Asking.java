@@ -33,6 +33,7 @@ import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
+import io.grpc.Context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +50,8 @@ final class Asking {
     private final Loop loop;
     private final SessionParts session;
     private final Publisher publisher;
-    private final Histories histories;
     private final ReadHooks readHooks;
+    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     /** By channel, as long as something waits. */
     private final Map<String, PublishLine> lines = new HashMap<>();
@@ -71,7 +72,6 @@ final class Asking {
         this.loop = loop;
         this.session = session;
         this.publisher = new Publisher(parts.publishing(), loop);
-        this.histories = new Histories(parts);
         this.readHooks = new ReadHooks(parts, session);
     }
 
@@ -259,8 +259,17 @@ final class Asking {
         lines.computeIfPresent(request.channel(), (channel, line) -> line.isIdle() ? null : line);
     }
 
+    /** Cancelled when the session closes. */
+    Context lifetime() {
+        return lifetime;
+    }
+
     void history(int commandId, HistoryRequest request) {
-        read(commandId, request.getChannel(), () -> histories.read(request), page -> replyWith(commandId, page));
+        read(
+                commandId,
+                request.getChannel(),
+                () -> new Histories(parts, lifetime).read(request),
+                page -> replyWith(commandId, page));
     }
 
     /** Reads a page, if the client may. */
@@ -399,6 +408,7 @@ final class Asking {
     /** Forgets everything unanswered. */
     void close() {
         closed = true;
+        lifetime.cancel(null);
         lines.values().forEach(PublishLine::close);
         lines.clear();
         publisher.close();

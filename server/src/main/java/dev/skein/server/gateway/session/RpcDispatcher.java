@@ -85,7 +85,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
         asking.read(
                 commandId,
                 request.getChannel(),
-                () -> new Histories(parts).read(request),
+                () -> new Histories(parts, asking.lifetime()).read(request),
                 page -> reply(commandId, result(page)));
     }
 
@@ -96,7 +96,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                 commandId,
                 List.of(request.getChannel()),
                 true,
-                () -> new FoldedHistories(parts).page(request, user),
+                () -> new FoldedHistories(parts).page(request, user, asking.lifetime()),
                 page -> reply(commandId, page));
     }
 

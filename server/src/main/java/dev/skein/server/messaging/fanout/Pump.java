@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.server.runtime.loop.Loop;
+import io.grpc.Context;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -35,6 +36,7 @@ public final class Pump {
     private int reads;
     private boolean scheduled;
     private boolean closed;
+    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     Pump(Loop loop, BooleanSupplier transportReady, int readsMax, int pageBytesMax) {
         this.loop = loop;
@@ -121,9 +123,15 @@ public final class Pump {
     /** Sends no more. */
     public void close() {
         closed = true;
+        lifetime.cancel(null);
         runnable.clear();
         toRead.clear();
         called.clear();
+    }
+
+    /** Cancelled when the pump closes. */
+    Context lifetime() {
+        return lifetime;
     }
 
     private void turn() {

@@ -279,6 +279,7 @@ public final class Subscription {
                 .withinLogBytes(PAGE_LOG_BYTES_MAX);
         parts.metrics.storeRead();
         parts.reads
+                .cancelledWith(pump.lifetime())
                 .page(shard, query, false)
                 .whenComplete((page, failure) -> loop.execute(() -> {
                     reading = false;

@@ -11,6 +11,7 @@ import dev.skein.replication.presence.MemberPage;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.runtime.loop.Loop;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -29,6 +30,11 @@ public final class ChannelReads {
     public ChannelReads(Sources sources, PeerCalls peers) {
         this.sources = sources;
         this.peers = peers;
+    }
+
+    /** See {@link PeerCalls#cancelledWith}. */
+    public ChannelReads cancelledWith(Context client) {
+        return new ChannelReads(sources, peers.cancelledWith(client));
     }
 
     /** The channel's extent. */

@@ -24,6 +24,7 @@ import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +46,11 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
 
     /** A request for more channels counts less far in each. */
     private static final int FULLY_COUNTED_CHANNELS = 100;
+
+    /** See {@link PeerCalls#cancelledWith}. */
+    public FoldedReads cancelledWith(Context client) {
+        return new FoldedReads(shards, peers.cancelledWith(client), readers);
+    }
 
     public CompletableFuture<FoldedHistoryResponse> page(FoldedHistoryRequest request, int messagesMax, int bytesMax) {
         return checked(() -> {

@@ -60,7 +60,7 @@ final class RemoteSource implements ChannelSource {
 
     @Override
     public CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, Loop loop) {
-        return new Peer(peer.node(), peer.channel(), peer.timeout().plusMillis(request.getWaitMs()))
+        return new Peer(peer.node(), peer.channel(), peer.timeout().plusMillis(request.getWaitMs()), peer.requester())
                 .download(NodeServiceGrpc.getScanShardMethod(), request, ScanShardResponse::getError);
     }
 
