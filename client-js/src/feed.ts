@@ -25,8 +25,8 @@ export class Feed {
   position: Position | undefined;
   /** Whether the gateway counts the client as a subscriber now. */
   live = false;
-  /** The subscribe has been sent with a position. The gateway lets a publish follow it at once. */
-  resuming = false;
+  /** The subscribe has been sent with a position, and needs no token first. */
+  #resumes = false;
   /** Replaced, never modified, because a callback may subscribe or close. */
   #subscribers: readonly Subscriber[] = [];
   /** They join once they have fetched a token, so that a failing token function does not stop the others. */
@@ -51,6 +51,11 @@ export class Feed {
 
   get closed(): boolean {
     return this.#subscribers.length === 0;
+  }
+
+  /** Whether a publish may follow the subscribe at once. A subscriber without a position would take it for backlog. */
+  get resuming(): boolean {
+    return this.#resumes && [...this.#subscribers, ...this.#waiting].every(({ position }) => position);
   }
 
   add(options: SubscribeOptions): Subscriber {
@@ -205,7 +210,7 @@ export class Feed {
     this.#retry.clear();
     this.#detach?.();
     this.#detach = undefined;
-    this.live = this.resuming = false;
+    this.live = this.#resumes = false;
     this.#starts++;
   }
 
@@ -253,7 +258,7 @@ export class Feed {
       };
     });
     source.subscribe();
-    this.resuming = since !== undefined && (!tokens || Boolean(kept));
+    this.#resumes = since !== undefined && (!tokens || Boolean(kept));
     this.changed();
     await connection.heartbeat.watch(response);
   }
@@ -264,9 +269,9 @@ export class Feed {
       this.#backlogEnd = this.live ? this.#backlogEnd : (backlogEnd ?? 0);
     });
     source.on('subscribed', (result) => this.#subscribed(result));
-    source.on('subscribing', () => (this.live = this.resuming = false));
+    source.on('subscribing', () => (this.live = this.#resumes = false));
     source.on('error', ({ type, error }) => {
-      this.resuming = false;
+      this.#resumes = false;
       if (type === 'configuration') {
         // The connection's token has expired. The SDK blames the subscription, and would end it.
         connection.close();

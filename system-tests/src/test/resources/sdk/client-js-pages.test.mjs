@@ -160,6 +160,22 @@ test('a second subscription gets what was published while it waited for its toke
   assert.deepEqual([first.length, second], [1, ['own']]);
 });
 
+test('a second subscription gets what was published while the first one resumed', async (t) => {
+  const ann = connect(t, 'ann');
+  await ann.publish('resumed.warm', 0);
+  const received = await Promise.all(Array.from({ length: 12 }, async (_, i) => {
+    const { epoch, serial } = await ann.publish(`resumed.${i}`, 'old');
+    const second = [];
+    ann.subscribe(`resumed.${i}`, { after: { epoch, serial }, onMessage: () => undefined });
+    ann.subscribe(`resumed.${i}`, { onMessage: ({ data }) => second.push(data) });
+    await ann.publish(`resumed.${i}`, 'own');
+    await eventually(() => second.length > 0);
+    return second;
+  }));
+
+  assert.deepEqual(received, Array(12).fill(['own']));
+});
+
 test('the token function of one subscription does not stop another of its channel', async (t) => {
   const ann = connect(t, 'ann');
   const messages = await follow(ann, 'undisturbed');
