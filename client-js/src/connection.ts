@@ -35,6 +35,8 @@ export class Connection {
   user?: string;
   /** The gateway's node, if it tells. */
   node?: string;
+  /** How long it took to open: a few round trips. */
+  openingMs = 0;
   readonly #calls = new Semaphore(CALLS_MAX);
   #pages = 0;
 
@@ -65,7 +67,9 @@ export class Connection {
     this.sdk.on('disconnected', ({ code, reason }) => {
       this.close(new SkeinError(code === SDK_UNAUTHORIZED ? ErrorCode.unauthorized : code, reason));
     });
+    const beganMs = performance.now();
     this.sdk.once('connected', () => {
+      this.openingMs = performance.now() - beganMs;
       this.sdk.on('connecting', ({ reason }) => this.close(this.#lost(reason)));
       this.heartbeat.schedule();
       this.opened.resolve(undefined);

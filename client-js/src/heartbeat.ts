@@ -37,6 +37,10 @@ export class Heartbeat {
     private readonly onSuspect: () => void,
   ) {}
 
+  get awaitsResponse(): boolean {
+    return this.#unanswered > 0;
+  }
+
   /** Pings more often until a request has ended. */
   async watch<T>(response: Promise<T>): Promise<T> {
     if (this.#unanswered++ === 0) {

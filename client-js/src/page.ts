@@ -5,9 +5,10 @@ export function isHidden(): boolean {
   return scope.document?.visibilityState === 'hidden';
 }
 
-/** Reaches the same site's other pages and clients. Only a browser has those. */
+/** Reaches the clients in the other pages and workers of this origin. Only a browser has those. */
 export function openTabChannel(name: string): BroadcastChannel | undefined {
-  return scope.document && typeof BroadcastChannel !== 'undefined' ? new BroadcastChannel(name) : undefined;
+  const isBrowser = scope.document !== undefined || 'importScripts' in scope;
+  return isBrowser && typeof BroadcastChannel !== 'undefined' ? new BroadcastChannel(name) : undefined;
 }
 
 export interface PageListener {

@@ -6,7 +6,7 @@ import { check, ErrorCode, SkeinError, toError } from './errors.js';
 import { type Identity, subjectOf } from './identity.js';
 import { isHidden, type PageListener, watchPage } from './page.js';
 import { Regions } from './regions.js';
-import { Need, StreamLimit, STREAMS_MAX } from './stream-limit.js';
+import { Need, StreamLimit } from './stream-limit.js';
 import { Survey } from './survey.js';
 import { TokenSource } from './token.js';
 import { type TransportOptions, Transports } from './transports.js';
@@ -89,6 +89,7 @@ export class Router implements ConnectionListener, PageListener {
   /** The connection stays in use until it is silent and another one is open. */
   suspect(connection: Connection): void {
     this.#regions.failed(connection.route.url);
+    this.#streams.get(connection)?.suspect();
     void this.#reconnect();
   }
 
@@ -159,7 +160,7 @@ export class Router implements ConnectionListener, PageListener {
 
   #need(connection: Connection): Need {
     const idle = isHidden() ? Need.hidden : Need.visible;
-    const inUse = this.listener.hasUnsent() ? Need.sending : idle;
+    const inUse = this.listener.hasUnsent() || connection.heartbeat.awaitsResponse ? Need.sending : idle;
     return connection === this.connection ? inUse : Need.standby;
   }
 
@@ -168,7 +169,7 @@ export class Router implements ConnectionListener, PageListener {
       connection.close();
       return;
     }
-    const text = `${connection.route.url}: paused for other tabs, because ${STREAMS_MAX} HTTP streams block a browser`;
+    const text = `${connection.route.url}: paused, because another tab needs one of the browser's connections`;
     const error = new SkeinError(ErrorCode.connectionLost, text, { temporary: true });
     this.#release();
     this.#attempt?.aborter.abort();

@@ -3,9 +3,13 @@ import type { Connection } from './connection.js';
 import { openTabChannel } from './page.js';
 
 /** A browser opens so many HTTP/1.1 connections to one host, for all of its tabs together. */
-export const STREAMS_MAX = 6;
-/** Below the heartbeat's patience, because a standby would only wait for a connection too. */
+const STREAMS_MAX = 6;
+/** A ping is blocked if it takes this much longer than opening the stream did. */
 const BLOCKED_MS = 400;
+/** A stream that took longer to open has probably waited for a connection. */
+const OPENING_MS_MAX = 1_500;
+/** While a stream is silent, another one pauses at this interval. It outlasts a delay spike or a failover. */
+const SILENCE_MS = 3_000;
 /** For so long after a blocked ping, a sixth stream needs no new proof. */
 const PROOF_MS = 60_000;
 
@@ -42,14 +46,19 @@ export interface StreamLimitListener {
  * Keeps one of the browser's connections free for requests, for as long as one HTTP stream is open. A new stream
  * counts those of the other tabs. If it is the sixth and a ping is blocked, as it would not be over HTTP/2, the client
  * that needs its stream least is told to pause.
+ *
+ * Fewer streams can block the browser too: frozen pages and other origins are not counted, and a request on a dead
+ * connection keeps it. So a stream that stays silent also makes the others pause, one after the other.
  */
 export class StreamLimit {
   readonly #id = randomId();
   readonly #sinceMs = Date.now();
-  readonly #others: Holder[] = [];
   readonly #timer = new Timer();
+  readonly #silence = new Timer();
   readonly #host: string;
   readonly #tabs?: BroadcastChannel;
+  #others: Holder[] = [];
+  #watchesSilence = false;
 
   constructor(
     private readonly connection: Connection,
@@ -61,9 +70,33 @@ export class StreamLimit {
     this.#send({ kind: 'count', from: this.#id });
   }
 
+  /** The connection's heartbeat is overdue. */
+  suspect(): void {
+    if (this.#tabs && !this.#watchesSilence) {
+      this.#watchSilence();
+    }
+  }
+
   stop(): void {
     this.#timer.clear();
+    this.#silence.clear();
     this.#tabs?.close();
+  }
+
+  #watchSilence(): void {
+    this.#watchesSilence = true;
+    this.#others = [];
+    this.#send({ kind: 'count', from: this.#id });
+    this.#silence.set(SILENCE_MS, () => {
+      const { silent, suspect } = this.connection.heartbeat;
+      this.#watchesSilence = false;
+      if (silent) {
+        this.#pauseOne(this.#others.filter(({ need }) => need !== Need.standby));
+      }
+      if (suspect) {
+        this.#watchSilence();
+      }
+    });
   }
 
   #received(message: TabMessage): void {
@@ -79,15 +112,18 @@ export class StreamLimit {
   }
 
   #counted(holder: Holder): void {
-    this.#timer.clear();
-    if (this.#others.push(holder) !== STREAMS_MAX - 1) {
+    const streams = this.#others.push(holder) + 1;
+    if (this.#watchesSilence || streams < STREAMS_MAX) {
       return;
     }
-    if (Date.now() - (blockedMs.get(this.#host) ?? 0) < PROOF_MS) {
-      this.#pauseOne();
+    if (streams > STREAMS_MAX) {
+      // So many are possible only over HTTP/2.
+      this.#timer.clear();
+    } else if (Date.now() - (blockedMs.get(this.#host) ?? 0) < PROOF_MS) {
+      this.#pauseOne([this.#own(), ...this.#others]);
     } else {
-      const { sdk, route } = this.connection;
-      this.#timer.set(BLOCKED_MS + (route.rttMs ?? 0), () => this.#blocked());
+      const { sdk, openingMs } = this.connection;
+      this.#timer.set(BLOCKED_MS + Math.min(openingMs, OPENING_MS_MAX), () => this.#blocked());
       void sdk.rpc('skein.ping', {}).catch(() => undefined).then(() => this.#timer.clear());
     }
   }
@@ -95,16 +131,16 @@ export class StreamLimit {
   #blocked(): void {
     blockedMs.set(this.#host, Date.now());
     this.#send({ kind: 'blocked' });
-    this.#pauseOne();
+    this.#pauseOne([this.#own(), ...this.#others]);
   }
 
   /** Clients that count at the same time choose the same one. */
-  #pauseOne(): void {
-    const [least] = [this.#own(), ...this.#others].sort(byNeed);
-    if (least && least.id !== this.#id) {
-      this.#send({ kind: 'pause', to: least.id });
-    } else {
+  #pauseOne(candidates: Holder[]): void {
+    const [least] = candidates.sort(byNeed);
+    if (least?.id === this.#id) {
       this.listener.pause();
+    } else if (least) {
+      this.#send({ kind: 'pause', to: least.id });
     }
   }
 
