@@ -183,8 +183,8 @@ class BadNetworkSystemTest {
 
     /**
      * Each takes longer than one attempt, so the client retries it. A copy crosses the node's links twice: to two
-     * followers, or to the leader and back. The slow node may lose its leaderships, and each new leader may need a copy.
-     * So may a retry that arrives just after the commit.
+     * followers, or to the leader and back. The slow node may lose its leaderships, and each new leader may need a
+     * copy. So may a retry that arrives just after the commit.
      */
     @Test
     void largePublishesThroughANodeOnASlowLinkAreStoredOnce() throws IOException {
