@@ -1,6 +1,9 @@
 package dev.skein.server.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Suppliers;
+import com.google.common.hash.Hashing;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Caller implements UserStreams.Stream {
 
+    /** The {@link #share} of services and of the node itself. */
+    public static final long SERVICE_SHARE = 0;
+
     private static final String SUBJECT = "sub:";
 
     private static final Context.Key<Caller> OF_CALL = Context.key("skein-caller");
@@ -53,6 +59,8 @@ public final class Caller implements UserStreams.Stream {
     private final Supplier<String> clientId =
             Suppliers.memoize(() -> UUID.randomUUID().toString());
     private String authorization = "";
+    private Context callContext = Context.ROOT;
+    private long share = SERVICE_SHARE;
 
     Caller(AccessControl access, Grant grant, Usage connection, TimeSource time, boolean clientPort) {
         this.clientPort = clientPort;
@@ -72,7 +80,35 @@ public final class Caller implements UserStreams.Stream {
     }
 
     Context in(Context context) {
+        callContext = context;
         return context.withValue(OF_CALL, this);
+    }
+
+    /** Cancelled when its gRPC call ends; never at the gateway. */
+    public Context callContext() {
+        return callContext;
+    }
+
+    /**
+     * Identifies who is charged when a node shares out sessions, subscriptions and reads. It is the same for all
+     * connections of a user, on every node. Guests cannot be told apart, so each of their connections has its own.
+     */
+    public long share() {
+        if (new ChangeRights(this).isService()) {
+            return SERVICE_SHARE;
+        }
+        if (share == SERVICE_SHARE) {
+            long hash = user().isEmpty()
+                    ? (long) System.identityHashCode(connection) << 1
+                    : Hashing.sha256().hashString(user(), UTF_8).asLong();
+            share = hash | 1;
+        }
+        return share;
+    }
+
+    /** Without access control there is no caller, and every client is a service. */
+    public static long shareOf(@Nullable Caller caller) {
+        return caller == null ? SERVICE_SHARE : caller.share();
     }
 
     public ChannelRights rights() {

@@ -9,7 +9,7 @@ import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.messaging.source.FoldedReads;
-import io.grpc.Context;
+import dev.skein.server.peer.Requester;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
@@ -27,7 +27,7 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
     public void foldedHistory(FoldedHistoryRequest request, StreamObserver<FoldedHistoryResponse> out) {
         List<String> channels = List.of(request.getChannel());
         String user = user(request.getUser());
-        FoldedReads ofCall = reads.cancelledWith(Context.current());
+        FoldedReads ofCall = reads.onBehalfOf(Requester.ofCall());
         unary.read(
                 out,
                 channels,
@@ -42,12 +42,13 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
     @Override
     public void countUnread(CountUnreadRequest request, StreamObserver<CountUnreadResponse> out) {
         String user = user(request.getUser());
+        FoldedReads ofCall = reads.onBehalfOf(Requester.ofCall());
         unary.read(
                 out,
                 request.getChannelsList(),
                 false,
                 caller -> new ChangeRights(caller).mayRead(request.getChannelsList(), request.getUser()),
-                () -> reads.unread(request.toBuilder().setUser(user).build()));
+                () -> ofCall.unread(request.toBuilder().setUser(user).build()));
     }
 
     private static String user(String named) {

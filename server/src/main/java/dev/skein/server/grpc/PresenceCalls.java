@@ -14,6 +14,7 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -95,8 +96,9 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
         int limit = request.getLimit() <= 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
+        Requester requester = Requester.ofCall();
         ask(request.getChannel(), out, () -> desk.members(
-                        request.getChannel(), request.getAfter(), limit, pages -> true)
+                        request.getChannel(), request.getAfter(), limit, pages -> true, requester)
                 .thenApply(pages -> {
                     MemberPage page = pages.get(0);
                     ListMembersResponse.Builder response =
@@ -108,7 +110,8 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
 
     @Override
     public void countMembers(CountMembersRequest request, StreamObserver<CountMembersResponse> out) {
-        ask(request.getChannel(), out, () -> desk.counts(request.getChannel())
+        Requester requester = Requester.ofCall();
+        ask(request.getChannel(), out, () -> desk.counts(request.getChannel(), requester)
                 .thenApply(counts -> CountMembersResponse.newBuilder()
                         .setMembers(counts.members())
                         .setUsers(counts.users())

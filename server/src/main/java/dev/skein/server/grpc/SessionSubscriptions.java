@@ -204,6 +204,11 @@ final class SessionSubscriptions implements Outlet {
     // ---- what the service says
 
     @Override
+    public long share() {
+        return Caller.shareOf(caller);
+    }
+
+    @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
         session.frames.send(ServerFrame.newBuilder()
                 .setSubscribed(Subscribed.newBuilder()

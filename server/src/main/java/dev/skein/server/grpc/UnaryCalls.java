@@ -27,12 +27,12 @@ import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
-import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -126,7 +126,7 @@ final class UnaryCalls {
 
     void history(HistoryRequest request, StreamObserver<HistoryResponse> caller) {
         Page<HistoryResponse> out = new Page<>((ServerCallStreamObserver<HistoryResponse>) caller);
-        ChannelReads ofCall = reads.cancelledWith(Context.current());
+        ChannelReads ofCall = reads.onBehalfOf(Requester.ofCall());
         readChannel(request.getChannel(), out, (channel, shard) -> {
             String wrong = wrong(request);
             return wrong != null
@@ -165,7 +165,8 @@ final class UnaryCalls {
     }
 
     void describeChannel(DescribeChannelRequest request, StreamObserver<DescribeChannelResponse> out) {
-        readChannel(request.getChannel(), out, (channel, shard) -> reads.head(shard, channel.full(), true)
+        ChannelReads ofCall = reads.onBehalfOf(Requester.ofCall());
+        readChannel(request.getChannel(), out, (channel, shard) -> ofCall.head(shard, channel.full(), true)
                 .thenApply(extent -> DescribeChannelResponse.newBuilder()
                         .setChannel(channel.full())
                         .setEpoch(extent.epoch())

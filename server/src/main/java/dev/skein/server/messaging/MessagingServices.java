@@ -68,7 +68,7 @@ public final class MessagingServices implements AutoCloseable {
      * @param loops on the threads of the connections: sessions, tails and forward links run on them; closed with this
      */
     public MessagingServices(Parts parts, Loops loops) {
-        this(parts, loops, new ReaderPool(READERS));
+        this(parts, loops, new ReaderPool(READERS, parts.time));
     }
 
     /** On loops and readers that are given, and closed with this. */

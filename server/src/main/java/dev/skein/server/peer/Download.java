@@ -60,8 +60,8 @@ final class Download {
                 new ArrivingBytes(download::arrived).interceptCall(method, CallOptions.DEFAULT, peer.channel());
         CompletableFuture<R> response = UnaryAnswer.of(answer -> ClientCalls.asyncUnaryCall(call, request, answer));
         Context.CancellationListener abandon = cancelled -> call.cancel("the requester has left", null);
-        peer.requester().addListener(abandon, Runnable::run);
-        response.whenComplete((value, failure) -> peer.requester().removeListener(abandon));
+        peer.requester().lifetime().addListener(abandon, Runnable::run);
+        response.whenComplete((value, failure) -> peer.requester().lifetime().removeListener(abandon));
         download.watch(call, response);
         return response;
     }

@@ -6,7 +6,6 @@ import dev.skein.replication.ReplicationException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
-import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -19,12 +18,12 @@ import java.util.function.Function;
  * Another node, as the target of one attempt.
  *
  * @param timeout of each call
- * @param requester its cancellation ends the downloads
+ * @param requester the end of its lifetime ends the downloads
  */
-public record Peer(NodeId node, ManagedChannel channel, Duration timeout, Context requester) {
+public record Peer(NodeId node, ManagedChannel channel, Duration timeout, Requester requester) {
 
     public Peer(NodeId node, ManagedChannel channel, Duration timeout) {
-        this(node, channel, timeout, Context.ROOT);
+        this(node, channel, timeout, Requester.NODE);
     }
 
     /** Makes a unary call. The future fails with the call's status. */

@@ -10,7 +10,6 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.loop.Loop;
-import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ public final class PeerCalls {
     private final PeerChannels channels;
     private final Timers timers;
     private final TimeSource time;
-    private final Context requester;
+    private final Requester requester;
 
     /** Runs retries and the timeouts of local attempts. */
     public interface Timers {
@@ -51,10 +50,10 @@ public final class PeerCalls {
     public record Responses<T>(Map<String, T> byNode, List<String> unreached) {}
 
     public PeerCalls(Locations locations, PeerChannels channels, Timers timers, TimeSource time) {
-        this(locations, channels, timers, time, Context.ROOT);
+        this(locations, channels, timers, time, Requester.NODE);
     }
 
-    private PeerCalls(Locations locations, PeerChannels channels, Timers timers, TimeSource time, Context requester) {
+    private PeerCalls(Locations locations, PeerChannels channels, Timers timers, TimeSource time, Requester requester) {
         this.requester = requester;
         this.locations = locations;
         this.channels = channels;
@@ -63,10 +62,10 @@ public final class PeerCalls {
     }
 
     /**
-     * The same for the reads of one client. Once its context is cancelled, its downloads end and nothing is retried, so
+     * The same for the reads of one client. Once its lifetime has ended, its downloads end and nothing is retried, so
      * that pages for which nobody waits do not occupy a link.
      */
-    public PeerCalls cancelledWith(Context client) {
+    public PeerCalls onBehalfOf(Requester client) {
         return new PeerCalls(locations, channels, timers, time, client);
     }
 
@@ -105,6 +104,10 @@ public final class PeerCalls {
                 .toList();
     }
 
+    public Requester requester() {
+        return requester;
+    }
+
     public Locations locations() {
         return locations;
     }
@@ -133,7 +136,7 @@ public final class PeerCalls {
     }
 
     boolean isCancelled() {
-        return requester.isCancelled();
+        return requester.lifetime().isCancelled();
     }
 
     void schedule(long delayMillis, Runnable task) {

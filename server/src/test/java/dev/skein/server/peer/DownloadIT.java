@@ -103,7 +103,7 @@ class DownloadIT {
     }
 
     private CompletableFuture<ReadChannelResponse> download(String name) {
-        return new Peer(new NodeId("far"), channel, TIMEOUT, requester)
+        return new Peer(new NodeId("far"), channel, TIMEOUT, new Requester(1, requester))
                 .download(NodeServiceGrpc.getReadChannelMethod(), request(name), ReadChannelResponse::getError);
     }
 

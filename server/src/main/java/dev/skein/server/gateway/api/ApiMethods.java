@@ -28,6 +28,7 @@ import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -39,8 +40,6 @@ final class ApiMethods {
 
     private final EdgeParts parts;
     private final Codec codec;
-    private final Histories histories;
-    private final MemberReads members;
     private final ApiPublishes publishes;
     private final ApiSteering steering;
 
@@ -48,8 +47,6 @@ final class ApiMethods {
     ApiMethods(EdgeSessions sessions, Codec codec) {
         this.parts = sessions.parts();
         this.codec = codec;
-        this.histories = new Histories(parts);
-        this.members = new MemberReads(parts);
         this.publishes = new ApiPublishes(parts);
         this.steering = new ApiSteering(sessions);
     }
@@ -93,7 +90,7 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> history(Caller caller, HistoryRequest request) {
-        return approved(caller, request.getChannel(), caller::mayRead, () -> histories
+        return approved(caller, request.getChannel(), caller::mayRead, () -> new Histories(parts, Requester.of(caller))
                 .read(request)
                 .thenApply(this::history));
     }
@@ -110,12 +107,14 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> foldedHistory(Caller caller, ApiFoldedHistoryRequest request) {
-        return read(caller, List.of(request.getChannel()), request.getUser(), () -> new FoldedHistories(parts)
+        return read(caller, List.of(request.getChannel()), request.getUser(), () -> new FoldedHistories(
+                        parts, Requester.of(caller))
                 .page(request, request.getUser()));
     }
 
     CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {
-        return read(caller, request.getChannelsList(), request.getUser(), () -> new FoldedHistories(parts)
+        return read(caller, request.getChannelsList(), request.getUser(), () -> new FoldedHistories(
+                        parts, Requester.of(caller))
                 .unread(request, request.getUser()));
     }
 
@@ -135,14 +134,16 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> presence(Caller caller, PresenceRequest request) {
-        return approved(caller, request.getChannel(), caller::mayAsk, () -> members.members(request.getChannel(), codec)
+        return approved(caller, request.getChannel(), caller::mayAsk, () -> new MemberReads(parts, Requester.of(caller))
+                .members(request.getChannel(), codec)
                 .thenApply(answer -> answer.hasError()
                         ? new ApiAnswer.Refused(answer.getError())
                         : new ApiAnswer.Result(answer.getPresence())));
     }
 
     CompletableFuture<ApiAnswer> presenceStats(Caller caller, PresenceStatsRequest request) {
-        return approved(caller, request.getChannel(), caller::mayAsk, () -> members.counts(request.getChannel())
+        return approved(caller, request.getChannel(), caller::mayAsk, () -> new MemberReads(parts, Requester.of(caller))
+                .counts(request.getChannel())
                 .thenApply(answer -> answer.hasError()
                         ? new ApiAnswer.Refused(answer.getError())
                         : new ApiAnswer.Result(answer.getPresenceStats())));

@@ -10,18 +10,13 @@ import dev.skein.proto.edge.v1.ApiUnreadResult;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import io.grpc.Context;
+import dev.skein.server.peer.Requester;
 import java.util.concurrent.CompletableFuture;
 
 /** Folded history and unread counts for clients and the server API, after the permissions were checked. Thread-safe. */
-public record FoldedHistories(EdgeParts parts) {
+public record FoldedHistories(EdgeParts parts, Requester requester) {
     public CompletableFuture<ApiFoldedHistoryResult> page(ApiFoldedHistoryRequest request, String user) {
-        return page(request, user, Context.ROOT);
-    }
 
-    /** @param client its cancellation ends the read */
-    public CompletableFuture<ApiFoldedHistoryResult> page(
-            ApiFoldedHistoryRequest request, String user, Context client) {
         FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder()
                 .setChannel(PrivateChannels.normalize(request.getChannel()))
                 .setBefore(request.getBefore())
@@ -31,7 +26,7 @@ public record FoldedHistories(EdgeParts parts) {
                 .setUser(user)
                 .build();
         return parts.folded()
-                .cancelledWith(client)
+                .onBehalfOf(requester)
                 .page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
                 .thenApply(ApiChanges::page);
     }
@@ -42,7 +37,7 @@ public record FoldedHistories(EdgeParts parts) {
                 .setLocal(request.getLocal())
                 .setUser(user)
                 .build();
-        return parts.folded().unread(count).thenApply(response -> {
+        return parts.folded().onBehalfOf(requester).unread(count).thenApply(response -> {
             ApiUnreadResult.Builder result = ApiUnreadResult.newBuilder();
             for (int i = 0; i < response.getCountsCount(); i++) {
                 result.addCounts(ApiChanges.count(request.getChannels(i), response.getCounts(i)));

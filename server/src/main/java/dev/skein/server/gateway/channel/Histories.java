@@ -18,8 +18,8 @@ import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Positions;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
-import io.grpc.Context;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -33,14 +33,9 @@ public final class Histories {
     private final EdgeParts parts;
     private final ChannelReads reads;
 
-    public Histories(EdgeParts parts) {
-        this(parts, Context.ROOT);
-    }
-
-    /** @param client its cancellation ends the reads */
-    public Histories(EdgeParts parts, Context client) {
+    public Histories(EdgeParts parts, Requester requester) {
         this.parts = parts;
-        this.reads = parts.fanout().reads().cancelledWith(client);
+        this.reads = parts.fanout().reads().onBehalfOf(requester);
     }
 
     /** What a read came to. */

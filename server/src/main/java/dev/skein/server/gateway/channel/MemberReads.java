@@ -13,6 +13,7 @@ import dev.skein.server.gateway.protocol.MemberPushes;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,22 +21,28 @@ import java.util.concurrent.CompletableFuture;
 public final class MemberReads {
 
     private final PresenceDesk presence;
+    private final Requester requester;
 
-    public MemberReads(EdgeParts parts) {
+    public MemberReads(EdgeParts parts, Requester requester) {
+        this.requester = requester;
         this.presence = parts.presence();
     }
 
     /** The members, as the codec can carry them. */
     public CompletableFuture<Reply.Builder> members(String channel, Codec codec) {
         return presence.members(
-                        PrivateChannels.normalize(channel), "", EdgeLimits.MEMBERS_MAX + 1, MemberReads::isTooMuch)
+                        PrivateChannels.normalize(channel),
+                        "",
+                        EdgeLimits.MEMBERS_MAX + 1,
+                        MemberReads::isTooMuch,
+                        requester)
                 .thenApply(pages -> answer(pages, codec))
                 .exceptionally(MemberReads::failed);
     }
 
     /** How many there are. */
     public CompletableFuture<Reply.Builder> counts(String channel) {
-        return presence.counts(PrivateChannels.normalize(channel))
+        return presence.counts(PrivateChannels.normalize(channel), requester)
                 .thenApply(counts -> Reply.newBuilder()
                         .setPresenceStats(PresenceStatsResult.newBuilder()
                                 .setNumClients((int) counts.members())

@@ -264,6 +264,11 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     }
 
     @Override
+    public long share() {
+        return Caller.shareOf(caller);
+    }
+
+    @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
         started = true;
         sink.begins(new FeedPosition(epoch, serial));

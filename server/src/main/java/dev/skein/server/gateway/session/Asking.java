@@ -33,7 +33,6 @@ import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
-import io.grpc.Context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,6 @@ final class Asking {
     private final SessionParts session;
     private final Publisher publisher;
     private final ReadHooks readHooks;
-    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     /** By channel, as long as something waits. */
     private final Map<String, PublishLine> lines = new HashMap<>();
@@ -259,16 +257,11 @@ final class Asking {
         lines.computeIfPresent(request.channel(), (channel, line) -> line.isIdle() ? null : line);
     }
 
-    /** Cancelled when the session closes. */
-    Context lifetime() {
-        return lifetime;
-    }
-
     void history(int commandId, HistoryRequest request) {
         read(
                 commandId,
                 request.getChannel(),
-                () -> new Histories(parts, lifetime).read(request),
+                () -> new Histories(parts, session.credential().requester()).read(request),
                 page -> replyWith(commandId, page));
     }
 
@@ -408,7 +401,6 @@ final class Asking {
     /** Forgets everything unanswered. */
     void close() {
         closed = true;
-        lifetime.cancel(null);
         lines.values().forEach(PublishLine::close);
         lines.clear();
         publisher.close();

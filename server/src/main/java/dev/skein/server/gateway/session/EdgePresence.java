@@ -40,7 +40,6 @@ final class EdgePresence {
     private final EdgeParts parts;
     private final Loop loop;
     private final SessionParts session;
-    private final MemberReads reads;
     private final Map<String, Being> channels = new HashMap<>();
     private int inFlight;
     private boolean closed;
@@ -49,7 +48,6 @@ final class EdgePresence {
         this.parts = parts;
         this.loop = loop;
         this.session = session;
-        this.reads = new MemberReads(parts);
     }
 
     // ---- being there
@@ -143,11 +141,15 @@ final class EdgePresence {
     // ---- asking
 
     void presence(int commandId, String channel) {
-        ask(commandId, channel, () -> reads.members(channel, session.client().codec()));
+        ask(commandId, channel, () -> reads().members(channel, session.client().codec()));
     }
 
     void stats(int commandId, String channel) {
-        ask(commandId, channel, () -> reads.counts(channel));
+        ask(commandId, channel, () -> reads().counts(channel));
+    }
+
+    private MemberReads reads() {
+        return new MemberReads(parts, session.credential().requester());
     }
 
     private void ask(int commandId, String channel, Supplier<CompletableFuture<Reply.Builder>> question) {

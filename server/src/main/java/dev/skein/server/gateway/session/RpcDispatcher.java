@@ -85,7 +85,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
         asking.read(
                 commandId,
                 request.getChannel(),
-                () -> new Histories(parts, asking.lifetime()).read(request),
+                () -> new Histories(parts, session.credential().requester()).read(request),
                 page -> reply(commandId, result(page)));
     }
 
@@ -96,7 +96,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                 commandId,
                 List.of(request.getChannel()),
                 true,
-                () -> new FoldedHistories(parts).page(request, user, asking.lifetime()),
+                () -> new FoldedHistories(parts, session.credential().requester()).page(request, user),
                 page -> reply(commandId, page));
     }
 
@@ -108,7 +108,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                 commandId,
                 request.getChannelsList(),
                 false,
-                () -> new FoldedHistories(parts).unread(request, user),
+                () -> new FoldedHistories(parts, session.credential().requester()).unread(request, user),
                 counts -> reply(commandId, counts));
     }
 

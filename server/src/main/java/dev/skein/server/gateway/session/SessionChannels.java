@@ -6,6 +6,7 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -178,6 +179,11 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     }
 
     // ---- what the service says
+
+    @Override
+    public long share() {
+        return Caller.shareOf(session.credential().caller());
+    }
 
     @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {

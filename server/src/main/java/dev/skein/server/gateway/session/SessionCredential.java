@@ -14,6 +14,8 @@ import dev.skein.server.gateway.hook.RefreshSchedule;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.peer.Requester;
+import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /** What a session's client has shown to be let in. Owned by the session's loop. */
@@ -23,6 +25,7 @@ final class SessionCredential {
 
     private final EdgeParts parts;
     private final ClientConnection client;
+    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     /** Null: access isn't controlled, or the session isn't open. */
     private @Nullable Caller caller;
@@ -47,6 +50,11 @@ final class SessionCredential {
     @Nullable
     Caller caller() {
         return caller;
+    }
+
+    /** For the client's reads, which end with the session. */
+    Requester requester() {
+        return new Requester(Caller.shareOf(caller), lifetime);
     }
 
     ConnectionClaims claims() {
@@ -186,6 +194,7 @@ final class SessionCredential {
 
     /** The session has ended. */
     void close() {
+        lifetime.cancel(null);
         if (caller != null) {
             caller.closeStream();
         }

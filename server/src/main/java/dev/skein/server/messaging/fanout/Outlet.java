@@ -3,6 +3,7 @@ package dev.skein.server.messaging.fanout;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.access.Caller;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  * in which the client has to hear of them.
  */
 public interface Outlet {
+
+    /** Who is charged for its subscriptions and their reads; see {@link Caller#share}. */
+    default long share() {
+        return Caller.SERVICE_SHARE;
+    }
 
     /**
      * The subscription has started.

@@ -17,6 +17,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Positions;
+import dev.skein.server.peer.Requester;
 import dev.skein.wire.Errors;
 import dev.skein.wire.ResumeTokens;
 import java.util.Optional;
@@ -37,6 +38,10 @@ final class StartResolver {
     StartResolver(ChannelReads reads, String clusterId) {
         this.reads = reads;
         this.clusterId = clusterId;
+    }
+
+    StartResolver onBehalfOf(Requester requester) {
+        return new StartResolver(reads.onBehalfOf(requester), clusterId);
     }
 
     /** Fails with {@link ReplicationException}. */

@@ -19,9 +19,11 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Positions;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +53,7 @@ public final class Subscription {
     private final Loop loop;
     private final Outlet outlet;
     private final int id;
+    private final long share;
     private final ChannelName channel;
     private final ShardId shard;
     private final ChannelTail tail;
@@ -88,6 +91,7 @@ public final class Subscription {
         this.parts = parts;
         this.loop = loop;
         this.outlet = outlet;
+        this.share = outlet.share();
         this.id = request.getSubscriptionId();
         // Without a sign on the wire: what is negative here is more than anybody can send.
         this.demand = request.getDemand() < 0 ? Long.MAX_VALUE : request.getDemand();
@@ -177,6 +181,7 @@ public final class Subscription {
             readers.await(this);
         }
         parts.starts
+                .onBehalfOf(new Requester(share, Context.ROOT))
                 .resolve(shard, channel.full(), start)
                 .whenComplete((point, failure) -> loop.execute(() -> {
                     if (phase == Phase.STARTING) {
@@ -279,7 +284,7 @@ public final class Subscription {
                 .withinLogBytes(PAGE_LOG_BYTES_MAX);
         parts.metrics.storeRead();
         parts.reads
-                .cancelledWith(pump.lifetime())
+                .onBehalfOf(new Requester(share, pump.lifetime()))
                 .page(shard, query, false)
                 .whenComplete((page, failure) -> loop.execute(() -> {
                     reading = false;

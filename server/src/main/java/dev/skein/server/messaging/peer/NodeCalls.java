@@ -50,10 +50,13 @@ import dev.skein.server.messaging.deletion.LocalRemovals;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.ShardPoll;
+import dev.skein.server.messaging.source.UnreadSteps;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -116,7 +119,11 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                         request.hasSinceMs() ? OptionalLong.of(request.getSinceMs()) : OptionalLong.empty())
                 .withWindow(Integer.toUnsignedLong(request.getWindow()));
         respond(
-                read(request.getChannel(), request.getLinearizable(), replica -> pageOf(replica.read(query))),
+                read(
+                        request.getChannel(),
+                        request.getLinearizable(),
+                        request.getShare(),
+                        replica -> pageOf(replica.read(query))),
                 error -> ReadChannelResponse.newBuilder().setError(error).build(),
                 out);
     }
@@ -127,6 +134,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                 read(
                         request.getPage().getChannel(),
                         !request.getPage().getLocal(),
+                        request.getShare(),
                         replica -> ReadFoldedResponse.newBuilder()
                                 .setPage(replica.readFolded(request))
                                 .build()),
@@ -137,10 +145,13 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void readUnread(ReadUnreadRequest request, StreamObserver<ReadUnreadResponse> out) {
         String first = Iterables.getFirst(request.getChannels().getChannelsList(), "");
+        Requester requester = new Requester(request.getShare(), Context.current());
         respond(
-                read(first, !request.getChannels().getLocal(), replica -> ReadUnreadResponse.newBuilder()
-                        .addAllCounts(replica.countUnread(request))
-                        .build()),
+                replica(first, !request.getChannels().getLocal())
+                        .thenCompose(replica -> new UnreadSteps(replica, request).run(readers, requester))
+                        .thenApply(counts -> ReadUnreadResponse.newBuilder()
+                                .addAllCounts(counts)
+                                .build()),
                 error -> ReadUnreadResponse.newBuilder().setError(error).build(),
                 out);
     }
@@ -149,7 +160,11 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     public void channelHead(ChannelHeadRequest request, StreamObserver<ChannelHeadResponse> out) {
         String channel = request.getChannel();
         respond(
-                read(channel, request.getLinearizable(), replica -> headOf(replica.extent(channel))),
+                read(
+                        channel,
+                        request.getLinearizable(),
+                        request.getShare(),
+                        replica -> headOf(replica.extent(channel))),
                 error -> ChannelHeadResponse.newBuilder().setError(error).build(),
                 out);
     }
@@ -224,6 +239,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                 read(
                         request.getChannel(),
                         request.getLinearizable(),
+                        request.getShare(),
                         replica -> MemberCalls.read(replica.presence(), request)),
                 error -> ReadMembersResponse.newBuilder().setError(error).build(),
                 out);
@@ -248,13 +264,19 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
         out.onCompleted();
     }
 
-    private <T> CompletableFuture<T> read(String channel, boolean linearizable, Function<ShardReplica, T> read) {
+    private <T> CompletableFuture<T> read(
+            String channel, boolean linearizable, long share, Function<ShardReplica, T> read) {
+        Requester requester = new Requester(share, Context.current());
+        return replica(channel, linearizable)
+                .thenCompose(replica -> readers.read(requester, () -> read.apply(replica)));
+    }
+
+    private CompletableFuture<ShardReplica> replica(String channel, boolean linearizable) {
         try {
             return shards.shardOf(ChannelName.parse(channel))
                     .flatMap(replication::replica)
                     .filter(ShardReplica::hasState)
-                    .map(replica -> confirmed(replica, linearizable)
-                            .thenCompose(confirmed -> readers.read(() -> read.apply(replica))))
+                    .map(replica -> confirmed(replica, linearizable).thenApply(confirmed -> replica))
                     .orElseGet(() -> CompletableFuture.failedFuture(new ReplicationException(Errors.of(
                             Reason.REASON_NO_REPLICA, Checks.text("channel", channel, "one with a replica here")))));
         } catch (IllegalArgumentException invalid) {

@@ -14,6 +14,7 @@ import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.shard.presence.PresenceShape;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Sources;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
@@ -111,22 +112,32 @@ public final class PresenceDesk implements AutoCloseable {
 
     /** Reads pages of up to {@code max} members after that client, until there are no more or there are enough. */
     public CompletableFuture<List<MemberPage>> members(
-            String written, String after, int max, Predicate<List<MemberPage>> enough) {
-        return read(written, place -> pages(place, after, max, enough, new ArrayList<>()));
+            String written, String after, int max, Predicate<List<MemberPage>> enough, Requester requester) {
+        ChannelReads own = reads.onBehalfOf(requester);
+        return read(
+                written,
+                place -> pages(
+                        from -> own.members(place.shard(), place.channel(), from, max),
+                        after,
+                        enough,
+                        new ArrayList<>()));
     }
 
     private CompletableFuture<List<MemberPage>> pages(
-            Place place, String after, int max, Predicate<List<MemberPage>> enough, List<MemberPage> pages) {
-        return reads.members(place.shard(), place.channel(), after, max).thenCompose(page -> {
+            Function<String, CompletableFuture<MemberPage>> read,
+            String after,
+            Predicate<List<MemberPage>> enough,
+            List<MemberPage> pages) {
+        return read.apply(after).thenCompose(page -> {
             pages.add(page);
             return page.more() && !page.members().isEmpty() && !enough.test(pages)
-                    ? pages(place, Iterables.getLast(page.members()).client(), max, enough, pages)
+                    ? pages(read, Iterables.getLast(page.members()).client(), enough, pages)
                     : CompletableFuture.completedFuture(pages);
         });
     }
 
-    public CompletableFuture<MemberCounts> counts(String written) {
-        return read(written, place -> reads.memberCounts(place.shard(), place.channel()));
+    public CompletableFuture<MemberCounts> counts(String written, Requester requester) {
+        return read(written, place -> reads.onBehalfOf(requester).memberCounts(place.shard(), place.channel()));
     }
 
     private <T> CompletableFuture<T> read(String written, Function<Place, CompletableFuture<T>> read) {

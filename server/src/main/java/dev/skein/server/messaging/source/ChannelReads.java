@@ -10,8 +10,8 @@ import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
-import io.grpc.Context;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -32,9 +32,9 @@ public final class ChannelReads {
         this.peers = peers;
     }
 
-    /** See {@link PeerCalls#cancelledWith}. */
-    public ChannelReads cancelledWith(Context client) {
-        return new ChannelReads(sources, peers.cancelledWith(client));
+    /** See {@link PeerCalls#onBehalfOf}. */
+    public ChannelReads onBehalfOf(Requester client) {
+        return new ChannelReads(sources, peers.onBehalfOf(client));
     }
 
     /** The channel's extent. */
@@ -64,7 +64,7 @@ public final class ChannelReads {
 
     private <T> CompletableFuture<T> start(ShardId shard, Function<ChannelSource, CompletableFuture<T>> read) {
         PeerCall<T> call = PeerCall.read(Duration.ofMillis(TIMEOUT_MILLIS), peer -> read.apply(sources.remote(peer)))
-                .locally(() -> read.apply(sources.local(shard)))
+                .locally(() -> read.apply(sources.local(shard, peers.requester())))
                 .attemptTimeout(RemoteSource.CALL_TIMEOUT);
         return peers.atReplica(shard, call);
     }

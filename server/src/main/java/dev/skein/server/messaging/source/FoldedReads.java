@@ -22,9 +22,9 @@ import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
-import io.grpc.Context;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,9 +47,9 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
     /** A request for more channels counts less far in each. */
     private static final int FULLY_COUNTED_CHANNELS = 100;
 
-    /** See {@link PeerCalls#cancelledWith}. */
-    public FoldedReads cancelledWith(Context client) {
-        return new FoldedReads(shards, peers.cancelledWith(client), readers);
+    /** See {@link PeerCalls#onBehalfOf}. */
+    public FoldedReads onBehalfOf(Requester client) {
+        return new FoldedReads(shards, peers.onBehalfOf(client), readers);
     }
 
     public CompletableFuture<FoldedHistoryResponse> page(FoldedHistoryRequest request, int messagesMax, int bytesMax) {
@@ -68,6 +68,7 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
                             channel.shard(),
                             ReadFoldedRequest.newBuilder()
                                     .setBytesMax(bytesMax)
+                                    .setShare(peers.requester().share())
                                     .setPage(request.toBuilder()
                                             .setChannel(channel.name().full())
                                             .setLimit(limit == 0 ? PAGE_DEFAULT : limit))
@@ -79,9 +80,13 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
     private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {
         FoldedHistoryRequest wanted = request.getPage();
         long needed = Math.max(wanted.getIncludes(), wanted.getBefore() - 1);
-        return read(shard, wanted.getLocal(), replica -> replica.readFolded(request), peer -> peer.download(
-                                NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError)
-                        .thenApply(ReadFoldedResponse::getPage))
+        return read(
+                        shard,
+                        wanted.getLocal(),
+                        replica -> readers.read(peers.requester(), () -> replica.readFolded(request)),
+                        peer -> peer.download(
+                                        NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError)
+                                .thenApply(ReadFoldedResponse::getPage))
                 .thenCompose(page -> wanted.getLocal() && isBehind(page.getPosition(), needed)
                         ? page(
                                 shard,
@@ -127,15 +132,22 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
     private CompletableFuture<List<UnreadCount>> unread(ShardId shard, Set<String> channels, CountUnreadRequest all) {
         ReadUnreadRequest request = ReadUnreadRequest.newBuilder()
                 .setChannels(all.toBuilder().clearChannels().addAllChannels(channels))
+                .setShare(peers.requester().share())
                 .setUnreadMax(Limits.UNREAD_MAX / (all.getChannelsCount() > FULLY_COUNTED_CHANNELS ? 10 : 1))
                 .build();
-        return read(shard, all.getLocal(), replica -> replica.countUnread(request), peer -> peer.call(
-                        NodeServiceGrpc.getReadUnreadMethod(), request, ReadUnreadResponse::getError)
-                .thenApply(ReadUnreadResponse::getCountsList));
+        return read(
+                shard,
+                all.getLocal(),
+                replica -> new UnreadSteps(replica, request).run(readers, peers.requester()),
+                peer -> peer.call(NodeServiceGrpc.getReadUnreadMethod(), request, ReadUnreadResponse::getError)
+                        .thenApply(ReadUnreadResponse::getCountsList));
     }
 
     private <T> CompletableFuture<T> read(
-            ShardId shard, boolean local, Function<ShardReplica, T> here, Function<Peer, CompletableFuture<T>> there) {
+            ShardId shard,
+            boolean local,
+            Function<ShardReplica, CompletableFuture<T>> here,
+            Function<Peer, CompletableFuture<T>> there) {
         return peers.atReplica(
                 shard,
                 PeerCall.read(Duration.ofMillis(ChannelReads.TIMEOUT_MILLIS), there)
@@ -144,7 +156,7 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
                             ShardReplica replica = peers.locations().replicas().requireLocal(shard);
                             CompletableFuture<Void> current =
                                     local ? CompletableFuture.completedFuture(null) : replica.confirmRead();
-                            return current.thenCompose(confirmed -> readers.read(() -> here.apply(replica)));
+                            return current.thenCompose(confirmed -> here.apply(replica));
                         }));
     }
 

@@ -11,6 +11,7 @@ import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +23,13 @@ final class LocalSource implements ChannelSource {
     private final NodeId self;
     private final ShardReplica replica;
     private final ReaderPool readers;
+    private final Requester requester;
 
-    LocalSource(NodeId self, ShardReplica replica, ReaderPool readers) {
+    LocalSource(NodeId self, ShardReplica replica, ReaderPool readers, Requester requester) {
         this.self = self;
         this.replica = replica;
         this.readers = readers;
+        this.requester = requester;
     }
 
     @Override
@@ -85,6 +88,8 @@ final class LocalSource implements ChannelSource {
     }
 
     private <T> CompletableFuture<T> confirmed(boolean linearizable, Supplier<T> read) {
-        return linearizable ? replica.confirmRead().thenCompose(confirmed -> readers.read(read)) : readers.read(read);
+        return linearizable
+                ? replica.confirmRead().thenCompose(confirmed -> readers.read(requester, read))
+                : readers.read(requester, read);
     }
 }

@@ -52,6 +52,7 @@ final class RemoteSource implements ChannelSource {
                 .setWindow((int) query.window())
                 .setMessagesMax(query.messagesMax())
                 .setBytesMax(query.bytesMax())
+                .setShare(peer.requester().share())
                 .setLinearizable(linearizable);
         query.sinceMillis().ifPresent(request::setSinceMs);
         return peer.download(NodeServiceGrpc.getReadChannelMethod(), request.build(), ReadChannelResponse::getError)
@@ -68,6 +69,7 @@ final class RemoteSource implements ChannelSource {
     public CompletableFuture<ChannelExtent> head(String name, boolean linearizable) {
         ChannelHeadRequest request = ChannelHeadRequest.newBuilder()
                 .setChannel(name)
+                .setShare(peer.requester().share())
                 .setLinearizable(linearizable)
                 .build();
         return peer.call(NodeServiceGrpc.getChannelHeadMethod(), request, ChannelHeadResponse::getError)
@@ -95,6 +97,7 @@ final class RemoteSource implements ChannelSource {
                 .setChannel(name)
                 .setAfter(after)
                 .setMax(max)
+                .setShare(peer.requester().share())
                 .setLinearizable(true)
                 .build();
         return peer.download(NodeServiceGrpc.getReadMembersMethod(), request, ReadMembersResponse::getError);

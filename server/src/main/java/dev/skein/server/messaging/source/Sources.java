@@ -4,6 +4,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.server.peer.Peer;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.ReplicaOrder;
@@ -63,8 +64,8 @@ public final class Sources implements AutoCloseable {
         links.values().forEach(FollowLink::close);
     }
 
-    ChannelSource local(ShardId shard) {
-        return new LocalSource(self, order.requireLocal(shard), readers);
+    ChannelSource local(ShardId shard, Requester requester) {
+        return new LocalSource(self, order.requireLocal(shard), readers, requester);
     }
 
     ChannelSource remote(Peer peer) {
@@ -77,7 +78,7 @@ public final class Sources implements AutoCloseable {
 
     private Optional<ChannelSource> at(NodeId node, ShardId shard) {
         return node.equals(self)
-                ? order.local(shard).map(replica -> new LocalSource(self, replica, readers))
+                ? order.local(shard).map(replica -> new LocalSource(self, replica, readers, Requester.NODE))
                 : channels.to(node).map(channel -> remote(new Peer(node, channel, RemoteSource.CALL_TIMEOUT)));
     }
 
