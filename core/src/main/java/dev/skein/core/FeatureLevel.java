@@ -30,6 +30,9 @@ public final class FeatureLevel {
     /** Producers that belong to their users, and an author on every message of a user. */
     public static final int IDENTITY = 8;
 
+    /** Shared pages, and the rules that keep one user's changes from harming others. */
+    public static final int CROWDS = IDENTITY;
+
     /** The highest level that this build supports. */
     public static final int SUPPORTED = IDENTITY;
 

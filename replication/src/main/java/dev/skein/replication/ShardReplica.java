@@ -3,11 +3,11 @@ package dev.skein.replication;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
-import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
@@ -142,7 +142,7 @@ public interface ShardReplica {
     ChannelPage read(ChannelQuery query);
 
     /** A page of messages with their changes applied. Fails like {@link #read}. */
-    default FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+    default ReadFoldedResponse readFolded(ReadFoldedRequest request) {
         throw unsupported("folded history");
     }
 

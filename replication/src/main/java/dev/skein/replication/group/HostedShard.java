@@ -7,10 +7,10 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
-import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
@@ -264,7 +264,7 @@ public final class HostedShard implements ShardReplica {
     }
 
     @Override
-    public FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+    public ReadFoldedResponse readFolded(ReadFoldedRequest request) {
         return history.read(() -> machine.readFolded(request));
     }
 

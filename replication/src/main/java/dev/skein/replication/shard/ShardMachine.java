@@ -5,10 +5,10 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
-import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.Removal;
@@ -301,7 +301,7 @@ public final class ShardMachine implements AutoCloseable {
     }
 
     /** See {@link dev.skein.replication.ShardReplica#readFolded}. */
-    public FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+    public ReadFoldedResponse readFolded(ReadFoldedRequest request) {
         return reader.readFolded(request);
     }
 

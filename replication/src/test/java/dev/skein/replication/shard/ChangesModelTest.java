@@ -12,7 +12,10 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.FoldedViews;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.ChangeKinds;
 import java.io.IOException;
@@ -118,7 +121,14 @@ final class ChangesModelTest {
     }
 
     private static void check(TestShard replica, Fold fold) {
+        ReadFoldedRequest.Builder forAll =
+                ReadFoldedRequest.newBuilder().setBytesMax(1 << 20).addAllViewers(USERS);
+        forAll.getPageBuilder().setChannel(TestShard.ROOM).setLimit(7);
+        ReadFoldedResponse shared = replica.machine.readFolded(forAll.build());
         for (String user : USERS) {
+            assertEquals(
+                    ChangingShard.page(replica, user, 0, 7),
+                    FoldedViews.apply(shared.getPage(), shared.getViews(USERS.indexOf(user))));
             assertEquals(
                     fold.messages.values().stream()
                             .map(state -> state.line(user))

@@ -96,14 +96,16 @@ final class ChangingShard {
     }
 
     static FoldedHistoryResponse page(TestShard shard, String user, long before, int limit) {
-        return shard.machine.readFolded(ReadFoldedRequest.newBuilder()
-                .setBytesMax(1 << 20)
-                .setPage(FoldedHistoryRequest.newBuilder()
-                        .setChannel(TestShard.ROOM)
-                        .setUser(user)
-                        .setBefore(before)
-                        .setLimit(limit))
-                .build());
+        return shard.machine
+                .readFolded(ReadFoldedRequest.newBuilder()
+                        .setBytesMax(1 << 20)
+                        .setPage(FoldedHistoryRequest.newBuilder()
+                                .setChannel(TestShard.ROOM)
+                                .setUser(user)
+                                .setBefore(before)
+                                .setLimit(limit))
+                        .build())
+                .getPage();
     }
 
     /** All messages as {@code serial@version text reaction=count}, where a star marks the user's own reactions. */

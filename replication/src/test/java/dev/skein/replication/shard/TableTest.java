@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
-import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Table;
@@ -122,7 +122,7 @@ final class TableTest {
         }
     }
 
-    private static List<FoldedHistoryResponse> folded(TestShard shard) {
+    private static List<ReadFoldedResponse> folded(TestShard shard) {
         return shard.machine.channels("", "", 100).keySet().stream()
                 .filter(channel -> shard.machine.policy().getChanges())
                 .map(channel -> shard.machine.readFolded(ReadFoldedRequest.newBuilder()

@@ -55,6 +55,7 @@ public final class MessagingServices implements AutoCloseable {
     private final NodeProposals proposals;
     private final Sources sources;
     private final Fanout fanout;
+    private final FoldedReads folded;
     private final ChannelDeleter deleter;
     private final PresenceDesk presence;
     private final SessionRegistry sessions;
@@ -103,7 +104,8 @@ public final class MessagingServices implements AutoCloseable {
                 metrics,
                 new ModerationAudit(parts.audit, parts.time));
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
-        ChannelReads reads = new ChannelReads(sources, calls);
+        ChannelReads reads = new ChannelReads(sources, calls, loops);
+        folded = new FoldedReads(shards, calls, readers, loops);
         fanout = new Fanout(
                 parts.self.clusterId(),
                 shards,
@@ -129,7 +131,9 @@ public final class MessagingServices implements AutoCloseable {
             presence.namespacesChanged();
             proposals.forget(namespace -> shards.namespace(namespace).isEmpty());
         });
-        sessions = new SessionRegistry(self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
+        sessions = new SessionRegistry(
+                self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
+        parts.metrics.register("deliver.replicaReads", readers.reads());
         parts.metrics.gauge("deliver.readsQueued", () -> readers::queued);
     }
 
@@ -176,7 +180,7 @@ public final class MessagingServices implements AutoCloseable {
     }
 
     public FoldedReads folded() {
-        return new FoldedReads(shards, calls, readers);
+        return folded;
     }
 
     public ChannelDeleter deleter() {

@@ -3,9 +3,9 @@ package dev.skein.replication.shard.read;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.TimeSource;
-import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
@@ -103,7 +103,7 @@ public final class ChannelReader {
         return fromView(view -> new PageReader(view, entries, query, time.wallMillis()).read());
     }
 
-    public FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+    public ReadFoldedResponse readFolded(ReadFoldedRequest request) {
         return fromView(view -> new FoldedReader(view, entries, reactionNames, request, time.wallMillis()).read());
     }
 

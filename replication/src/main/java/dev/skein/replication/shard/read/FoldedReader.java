@@ -10,9 +10,12 @@ import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.ReactionTotal;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.node.v1.FoldedView;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.FoldedViews;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.replication.shard.change.ChangeRows;
@@ -27,8 +30,11 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -51,8 +57,12 @@ final class FoldedReader {
     private final Progress progress;
     private final ChannelHead head;
     private final ChangeRows rows;
-    private final ByteString user;
     private final List<FoldedMessage> newestFirst = new ArrayList<>();
+    private final List<String> viewers;
+
+    /** What each reaction total of the page stands for, in the page's order. */
+    private final Deque<ChangeRows.Reaction> reactions = new ArrayDeque<>();
+
     private long bytesLeft;
     private int extraReads;
 
@@ -75,11 +85,19 @@ final class FoldedReader {
         this.progress = Progress.of(view);
         this.head = ChannelHead.of(view, progress, request.getChannel());
         this.rows = new ChangeRows(view, head);
-        this.user = Label.user(channel, request.getUser());
+        this.viewers = wanted.getViewersList();
         progress.advanceTime(wallMillis);
     }
 
-    FoldedHistoryResponse read() {
+    ReadFoldedResponse read() {
+        FoldedHistoryResponse page = readPage();
+        ReadFoldedResponse.Builder response =
+                ReadFoldedResponse.newBuilder().setPage(FoldedViews.apply(page, viewOf(request.getUser())));
+        viewers.forEach(viewer -> response.addViews(viewOf(viewer)));
+        return response.build();
+    }
+
+    private FoldedHistoryResponse readPage() {
         long last = request.getBefore() == 0 ? head.lastSerial : Math.min(head.lastSerial, request.getBefore() - 1);
         long next = readLabelled(last);
         if (next == 0) {
@@ -89,7 +107,6 @@ final class FoldedReader {
                 .addAllMessages(Lists.reverse(newestFirst))
                 .setPosition(Lineage.position(progress.epoch(), head.lastSerial))
                 .setBefore(next < head.firstReadable() ? 0 : next + 1)
-                .setRead(rows.readThrough(user))
                 .build();
     }
 
@@ -109,12 +126,16 @@ final class FoldedReader {
                 }
             }
         }
-        Set<ChangeRows.Reaction> own = ownReactions(page);
         extraReads = 0;
         for (Original original : page) {
-            if (extraReads >= EXTRA_READS_MAX || !take(fold(original, own))) {
-                return original.message().serial();
+            long serial = original.message().serial();
+            List<Long> hashes = original.reactions().keySet().stream()
+                    .sorted(Comparator.comparing(hash -> name(serial, hash)))
+                    .toList();
+            if (extraReads >= EXTRA_READS_MAX || !take(fold(original, hashes))) {
+                return serial;
             }
+            Lists.reverse(hashes).forEach(hash -> reactions.addFirst(new ChangeRows.Reaction(serial, hash)));
         }
         return next;
     }
@@ -144,18 +165,26 @@ final class FoldedReader {
         return (bytesLeft >= 0 || newestFirst.isEmpty()) && newestFirst.add(message);
     }
 
-    private Set<ChangeRows.Reaction> ownReactions(List<Original> page) {
-        return user.isEmpty()
-                        || page.stream()
-                                .allMatch(original -> original.reactions().isEmpty())
+    private FoldedView viewOf(String viewer) {
+        ByteString user = Label.user(channel, viewer);
+        Set<ChangeRows.Reaction> own = user.isEmpty() || reactions.isEmpty()
                 ? Set.of()
                 : rows.reactions(
-                        user,
-                        page.get(page.size() - 1).message().serial(),
-                        page.get(0).message().serial());
+                        user, reactions.getFirst().target(), reactions.getLast().target());
+        BitSet bits = new BitSet();
+        if (!own.isEmpty()) {
+            int index = 0;
+            for (ChangeRows.Reaction reaction : reactions) {
+                bits.set(index++, own.contains(reaction));
+            }
+        }
+        return FoldedView.newBuilder()
+                .setRead(rows.readThrough(user))
+                .setOwn(ByteString.copyFrom(bits.toByteArray()))
+                .build();
     }
 
-    private FoldedMessage fold(Original original, Set<ChangeRows.Reaction> own) {
+    private FoldedMessage fold(Original original, List<Long> hashes) {
         long serial = original.message().serial();
 
         PlacedMessage placed = readOriginal(original.message());
@@ -165,7 +194,7 @@ final class FoldedReader {
             body = revise(original, new Revisions(body, LetterFormat.isLetter(placed.producer()), folded));
             extraReads += folded.getAppendsCount();
         }
-        return folded.addAllReactions(totals(original, own))
+        return folded.addAllReactions(Lists.transform(hashes, hash -> total(original, hash)))
                 .setMessage(StoredMessage.newBuilder()
                         .setSerial(serial)
                         .setShardSerial(placed.shardSerial())
@@ -188,17 +217,11 @@ final class FoldedReader {
         return revisions.body();
     }
 
-    private List<ReactionTotal> totals(Original original, Set<ChangeRows.Reaction> own) {
-        long serial = original.message().serial();
-        List<ReactionTotal> totals = new ArrayList<>();
-        original.reactions()
-                .forEach((hash, users) -> totals.add(ReactionTotal.newBuilder()
-                        .setReaction(name(serial, hash))
-                        .setCount(users)
-                        .setOwn(own.contains(new ChangeRows.Reaction(serial, hash)))
-                        .build()));
-        totals.sort(Comparator.comparing(ReactionTotal::getReaction));
-        return totals;
+    private ReactionTotal total(Original original, long hash) {
+        return ReactionTotal.newBuilder()
+                .setReaction(name(original.message().serial(), hash))
+                .setCount(original.reactions().getOrDefault(hash, 0L))
+                .build();
     }
 
     private String name(long target, long hash) {

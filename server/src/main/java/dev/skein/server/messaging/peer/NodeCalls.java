@@ -135,9 +135,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                         request.getPage().getChannel(),
                         !request.getPage().getLocal(),
                         request.getShare(),
-                        replica -> ReadFoldedResponse.newBuilder()
-                                .setPage(replica.readFolded(request))
-                                .build()),
+                        replica -> replica.readFolded(request)),
                 error -> ReadFoldedResponse.newBuilder().setError(error).build(),
                 out);
     }

@@ -12,6 +12,7 @@ import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.Loops;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -26,25 +27,44 @@ public final class ChannelReads {
 
     private final Sources sources;
     private final PeerCalls peers;
+    private final SharedReads<Head, Head, ChannelExtent> heads;
+    private final SharedReads<Page, Page, ChannelPage> pages;
 
-    public ChannelReads(Sources sources, PeerCalls peers) {
+    private record Head(ShardId shard, String channel, boolean linearizable) {}
+
+    private record Page(ShardId shard, ChannelQuery query, boolean linearizable) {}
+
+    public ChannelReads(Sources sources, PeerCalls peers, Loops loops) {
         this.sources = sources;
         this.peers = peers;
+        heads = SharedReads.ofEqualResults(loops, (head, all) -> onBehalfOf(all)
+                .start(head.shard, source -> source.head(head.channel, head.linearizable)));
+        pages = SharedReads.ofEqualResults(loops, (page, all) -> onBehalfOf(all)
+                .start(page.shard, source -> source.read(page.query, page.linearizable)));
+    }
+
+    private ChannelReads(ChannelReads ofNode, Requester client) {
+        sources = ofNode.sources;
+        peers = ofNode.peers.onBehalfOf(client);
+        heads = ofNode.heads;
+        pages = ofNode.pages;
     }
 
     /** See {@link PeerCalls#onBehalfOf}. */
     public ChannelReads onBehalfOf(Requester client) {
-        return new ChannelReads(sources, peers.onBehalfOf(client));
+        return new ChannelReads(this, client);
     }
 
     /** The channel's extent. */
     public CompletableFuture<ChannelExtent> head(ShardId shard, String channel, boolean linearizable) {
-        return start(shard, source -> source.head(channel, linearizable));
+        Head head = new Head(shard, channel, linearizable);
+        return heads.read(head, head, peers.requester());
     }
 
     /** A page. */
     public CompletableFuture<ChannelPage> page(ShardId shard, ChannelQuery query, boolean linearizable) {
-        return start(shard, source -> source.read(query, linearizable));
+        Page page = new Page(shard, query, linearizable);
+        return pages.read(page, page, peers.requester());
     }
 
     /** See {@link ChannelSource#scan}. */

@@ -2,7 +2,9 @@ package dev.skein.server.messaging.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Lists;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.CountUnreadRequest;
@@ -16,6 +18,7 @@ import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.node.v1.ReadUnreadResponse;
+import dev.skein.replication.FoldedViews;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.peer.Peer;
@@ -25,6 +28,7 @@ import dev.skein.server.peer.Reply;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.server.runtime.loop.Loops;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,15 +45,37 @@ import java.util.function.Supplier;
  * Reads folded history and unread counts from the nearest replicas, for every front end. The caller has checked the
  * permissions and named the user. Futures fail with {@link ReplicationException}. Thread-safe.
  */
-public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) {
+public final class FoldedReads {
     private static final int PAGE_DEFAULT = 50;
 
     /** A request for more channels counts less far in each. */
     private static final int FULLY_COUNTED_CHANNELS = 100;
 
+    private final ShardMap shards;
+    private final PeerCalls peers;
+    private final ReaderPool readers;
+    private final SharedReads<Page, String, FoldedHistoryResponse> pages;
+
+    /** A request without the parts that differ from caller to caller. */
+    private record Page(ShardId shard, ReadFoldedRequest request) {}
+
+    public FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers, Loops loops) {
+        this.shards = shards;
+        this.peers = peers;
+        this.readers = readers;
+        pages = new SharedReads<>(loops, (page, viewers, all) -> onBehalfOf(all).readForAll(page, viewers));
+    }
+
+    private FoldedReads(FoldedReads ofNode, Requester client) {
+        shards = ofNode.shards;
+        peers = ofNode.peers.onBehalfOf(client);
+        readers = ofNode.readers;
+        pages = ofNode.pages;
+    }
+
     /** See {@link PeerCalls#onBehalfOf}. */
     public FoldedReads onBehalfOf(Requester client) {
-        return new FoldedReads(shards, peers.onBehalfOf(client), readers);
+        return new FoldedReads(this, client);
     }
 
     public CompletableFuture<FoldedHistoryResponse> page(FoldedHistoryRequest request, int messagesMax, int bytesMax) {
@@ -68,7 +94,6 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
                             channel.shard(),
                             ReadFoldedRequest.newBuilder()
                                     .setBytesMax(bytesMax)
-                                    .setShare(peers.requester().share())
                                     .setPage(request.toBuilder()
                                             .setChannel(channel.name().full())
                                             .setLimit(limit == 0 ? PAGE_DEFAULT : limit))
@@ -80,13 +105,7 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
     private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {
         FoldedHistoryRequest wanted = request.getPage();
         long needed = Math.max(wanted.getIncludes(), wanted.getBefore() - 1);
-        return read(
-                        shard,
-                        wanted.getLocal(),
-                        replica -> readers.read(peers.requester(), () -> replica.readFolded(request)),
-                        peer -> peer.download(
-                                        NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError)
-                                .thenApply(ReadFoldedResponse::getPage))
+        return readShared(shard, request)
                 .thenCompose(page -> wanted.getLocal() && isBehind(page.getPosition(), needed)
                         ? page(
                                 shard,
@@ -94,6 +113,31 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
                                         .setPage(wanted.toBuilder().setLocal(false))
                                         .build())
                         : CompletableFuture.completedFuture(page));
+    }
+
+    /** Replicas of earlier releases would ignore the viewers. */
+    private CompletableFuture<FoldedHistoryResponse> readShared(ShardId shard, ReadFoldedRequest request) {
+        if (shards.featureLevel() < FeatureLevel.CROWDS) {
+            return readPage(shard, request.toBuilder()).thenApply(ReadFoldedResponse::getPage);
+        }
+        ReadFoldedRequest.Builder common = request.toBuilder();
+        common.getPageBuilder().clearUser().clearIncludes();
+        return pages.read(new Page(shard, common.build()), request.getPage().getUser(), peers.requester());
+    }
+
+    private CompletableFuture<List<FoldedHistoryResponse>> readForAll(Page page, List<String> viewers) {
+        return readPage(page.shard, page.request.toBuilder().addAllViewers(viewers))
+                .thenApply(shared ->
+                        Lists.transform(shared.getViewsList(), view -> FoldedViews.apply(shared.getPage(), view)));
+    }
+
+    private CompletableFuture<ReadFoldedResponse> readPage(ShardId shard, ReadFoldedRequest.Builder wanted) {
+        ReadFoldedRequest request = wanted.setShare(peers.requester().share()).build();
+        return read(
+                shard,
+                request.getPage().getLocal(),
+                replica -> readers.read(peers.requester(), () -> replica.readFolded(request)),
+                peer -> peer.download(NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError));
     }
 
     /** One read for each shard. */

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.source;
 
+import com.codahale.metrics.Meter;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Reason;
@@ -32,6 +33,7 @@ public final class ReaderPool implements AutoCloseable {
     private final Executor executor;
     private final Runnable close;
     private final TimeSource time;
+    private final Meter reads = new Meter();
 
     // Guarded by the monitor.
     private final ReadTurns<Job<?>> turns;
@@ -83,6 +85,7 @@ public final class ReaderPool implements AutoCloseable {
     /** Runs one or more reads in order, each in a turn of its own. */
     <T> CompletableFuture<List<T>> readInSteps(Requester requester, List<Supplier<T>> steps) {
         Job<T> job = new Job<>(requester, steps);
+        reads.mark();
         Job<?> dropped;
         synchronized (this) {
             dropped = turns.add(requester.share(), job);
@@ -118,6 +121,11 @@ public final class ReaderPool implements AutoCloseable {
 
     private synchronized boolean hasBacklog(Requester requester) {
         return turns.hasBacklog(requester.share());
+    }
+
+    /** Counts the reads that were asked for. */
+    public Meter reads() {
+        return reads;
     }
 
     /** Reads that wait. */

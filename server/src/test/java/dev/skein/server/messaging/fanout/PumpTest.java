@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.fanout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -11,6 +12,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.loopback.LoopbackCluster;
 import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.loopback.ScriptedClient;
 import dev.skein.server.messaging.MessagingServices;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +50,14 @@ class PumpTest {
 
     @BeforeEach
     void subscribe() {
-        cluster.connect(0).publishAll(1, MESSAGES);
+        // Subscriptions of one channel would share their reads.
+        ScriptedClient client = cluster.connect(0);
+        String[] texts = Collections.nCopies(MESSAGES, "m").toArray(String[]::new);
+        for (int id = 0; id < SUBSCRIPTIONS; id++) {
+            var messages = ScriptedClient.channel("room" + id, texts);
+            client.publish(ScriptedClient.plain(id + 1, "", section -> section.setChannels(0, messages)));
+            assertFalse(client.receipts(id + 1).hasError());
+        }
         // A confirmation would come from another thread, which the manual loop does not allow.
         cluster.replica(0).refuseToConfirm(true);
         for (int id = 0; id < SUBSCRIPTIONS; id++) {
@@ -60,7 +69,7 @@ class PumpTest {
     private void open(long fromSerial) {
         Subscribe request = Subscribe.newBuilder()
                 .setSubscriptionId(subscriptions.size())
-                .setChannel("room")
+                .setChannel("room" + subscriptions.size() % SUBSCRIPTIONS)
                 .setStart(Start.newBuilder().setSerial(fromSerial))
                 .setDemand(MESSAGES)
                 .build();

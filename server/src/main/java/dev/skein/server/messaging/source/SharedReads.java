@@ -1,0 +1,179 @@
+package dev.skein.server.messaging.source;
+
+import dev.skein.server.peer.Requester;
+import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.Loops;
+import io.grpc.Context;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coalesces equal reads. The first starts at once, and callers that arrive meanwhile share the next one. Nobody gets
+ * the result of a read that began before their call, so a shared read is as fresh as a private one. Thread-safe.
+ *
+ * @param <K> what is read
+ * @param <A> what each caller adds to the request
+ * @param <R> what each caller gets
+ */
+final class SharedReads<K, A, R> {
+
+    /** The longest wait for a read to start, also behind one that hangs. */
+    static final long GATHER_MILLIS = 50;
+
+    /** Bounds the size of a request, and the time for which it occupies a reader. */
+    static final int CALLERS_MAX = 256;
+
+    /** After a read for so many users, more are likely to come, so the next read waits for them. */
+    private static final int CROWD_MIN = 4;
+
+    /** Reads once for a group of callers. */
+    interface Source<K, A, R> {
+        /** Returns a result for each argument. The list may compute them on access. */
+        CompletableFuture<List<R>> read(K key, List<A> arguments, Requester requester);
+    }
+
+    private record Call<A, R>(A argument, Requester requester, Loop loop, CompletableFuture<R> result) {}
+
+    private final Loops loops;
+    private final Source<K, A, R> source;
+
+    /** The next group of each key that is being read, or has just had a crowd. Guarded by the monitor. */
+    private final Map<K, Group> gathering = new HashMap<>();
+
+    SharedReads(Loops loops, Source<K, A, R> source) {
+        this.loops = loops;
+        this.source = source;
+    }
+
+    /** For reads whose result is the same for every caller. */
+    static <K, R> SharedReads<K, K, R> ofEqualResults(
+            Loops loops, BiFunction<K, Requester, CompletableFuture<R>> read) {
+        return new SharedReads<>(loops, (key, all, requester) -> read.apply(key, requester)
+                .thenApply(result -> Collections.nCopies(all.size(), result)));
+    }
+
+    CompletableFuture<R> read(K key, A argument, Requester requester) {
+        Call<A, R> call = new Call<>(argument, requester, loops.here(key.hashCode()), new CompletableFuture<>());
+        Group group;
+        Group next = null;
+        synchronized (this) {
+            boolean idle = !gathering.containsKey(key);
+            group = gathering.computeIfAbsent(key, Group::new);
+            group.calls.add(call);
+            if (idle || group.calls.size() == CALLERS_MAX) {
+                next = group.seal();
+            } else {
+                group.startLater();
+            }
+        }
+        if (next != null) {
+            group.read(next);
+        }
+        return call.result;
+    }
+
+    synchronized int keys() {
+        return gathering.size();
+    }
+
+    /** The callers of one read. The monitor guards it until it is sealed. */
+    private final class Group {
+        final List<Call<A, R>> calls = new ArrayList<>(1);
+        private final K key;
+        private Loop.@Nullable Timer timer;
+
+        Group(K key) {
+            this.key = key;
+        }
+
+        void startLater() {
+            synchronized (SharedReads.this) {
+                if (timer == null) {
+                    timer = loops.here(key.hashCode()).schedule(GATHER_MILLIS, this::start);
+                }
+            }
+        }
+
+        private void start() {
+            Group next = seal();
+            if (next != null) {
+                read(next);
+            }
+        }
+
+        /** Takes no more callers, and returns the group that does. Null if it is empty or was sealed before. */
+        @Nullable
+        Group seal() {
+            synchronized (SharedReads.this) {
+                if (timer != null) {
+                    timer.cancel();
+                }
+                return gathering.remove(key, this) && !calls.isEmpty()
+                        ? gathering.computeIfAbsent(key, Group::new)
+                        : null;
+            }
+        }
+
+        void read(Group next) {
+            long users = calls.stream()
+                    .mapToLong(call -> call.requester.share())
+                    .distinct()
+                    .count();
+            // A group of several users takes its own turns, so that no member's backlog delays the others.
+            long share = users == 1 ? calls.get(0).requester.share() : key.hashCode() | 1;
+            Requester all = new Requester(share, lifetime());
+            var unused = CompletableFuture.completedFuture(
+                            calls.stream().map(Call::argument).toList())
+                    .thenCompose(arguments -> source.read(key, arguments, all))
+                    .whenComplete((results, failure) -> {
+                        if (users < CROWD_MIN) {
+                            next.start();
+                        } else {
+                            next.startLater();
+                        }
+                        respond(results, failure);
+                    });
+        }
+
+        /** Ends when the last caller has left. */
+        private Context lifetime() {
+            if (calls.size() == 1) {
+                return calls.get(0).requester.lifetime();
+            }
+            Context.CancellableContext shared = Context.ROOT.withCancellation();
+            AtomicInteger waiting = new AtomicInteger(calls.size());
+            Context.CancellationListener left = ended -> {
+                if (waiting.decrementAndGet() == 0) {
+                    shared.cancel(null);
+                }
+            };
+            for (Call<A, R> call : calls) {
+                Context own = call.requester.lifetime();
+                own.addListener(left, Runnable::run);
+                var unused = call.result.whenComplete((result, failure) -> own.removeListener(left));
+            }
+            return shared;
+        }
+
+        /** Encoding hundreds of responses here would stall a reader, or the event loop of a Raft link. */
+        private void respond(List<R> results, @Nullable Throwable failure) {
+            for (int i = 0; i < calls.size(); i++) {
+                int index = i;
+                Call<A, R> call = calls.get(i);
+                if (failure != null) {
+                    call.result.completeExceptionally(failure);
+                } else {
+                    var unused = call.result.completeAsync(
+                            () -> results.get(index), calls.size() == 1 ? Runnable::run : call.loop::execute);
+                }
+            }
+        }
+    }
+}
