@@ -88,6 +88,7 @@ final class Dispatcher {
     private boolean hadWorkers;
     private long surveyAskedNanos;
     private long stalledSinceNanos = NEVER;
+    private long fullSinceNanos = NEVER;
     private long lastWorkerNanos;
 
     Dispatcher(Host host, GroupLog log, ConsumerReader.StoredGroup stored, long firstVersion) {
@@ -205,6 +206,7 @@ final class Dispatcher {
         lastWorkerNanos = workers.all().isEmpty() ? lastWorkerNanos : now;
         long next = leases.expire();
         timers.runDue();
+        passBacklogs(now);
         scan();
         if ((!isPaused() && workers.next() != null) || leases.inFlight() > 0 || !surveys.isEmpty()) {
             // After the scan, so that a gap precedes the messages that follow it.
@@ -235,6 +237,18 @@ final class Dispatcher {
             // Probes grow while they find only channels that are behind.
             probeMessages = window.bufferedMessages() == 0 ? Math.min(2 * probeMessages, Window.PAGE_MESSAGES) : 1;
             stalledSinceNanos = NEVER;
+        }
+    }
+
+    /** Lets the scan find quiet channels behind the backlogs that keep all workers busy. */
+    private void passBacklogs(long now) {
+        if (!isActive() || window.hasRoom() || !window.canScan()) {
+            fullSinceNanos = NEVER;
+        } else if (fullSinceNanos == NEVER) {
+            fullSinceNanos = now;
+        } else if (now - fullSinceNanos >= STALL_NANOS_MAX) {
+            window.shedBacklogs();
+            fullSinceNanos = now;
         }
     }
 

@@ -33,6 +33,9 @@ final class Window {
     /** A channel with this part of a full buffer is hot. Reading it by serial costs little more than the scan. */
     private static final int HOT_SHARE = 4;
 
+    /** A channel with this part of a full buffer has a long backlog. */
+    private static final int BACKLOG_SHARE = 128;
+
     final ChannelRows rows = new ChannelRows();
 
     private final GroupLog log;
@@ -349,7 +352,15 @@ final class Window {
      * @param hotOnly spares all but the channels that dominate the buffer
      */
     void shed(boolean hotOnly) {
-        int min = hotOnly ? Math.max(1, bufferedMessages / HOT_SHARE) : 1;
+        shedFrom(hotOnly ? Math.max(1, bufferedMessages / HOT_SHARE) : 1);
+    }
+
+    /** The same for channels with a long backlog, which keep their turns. */
+    void shedBacklogs() {
+        shedFrom(Math.max(2, bufferedMessages / BACKLOG_SHARE));
+    }
+
+    private void shedFrom(int min) {
         List<ChannelQueue> largest = rows.all().stream()
                 .filter(channel -> channel.waiting.size() >= min)
                 .sorted(Comparator.comparingInt(channel -> -channel.waiting.size()))

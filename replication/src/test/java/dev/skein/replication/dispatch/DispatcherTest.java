@@ -14,6 +14,7 @@ import dev.skein.replication.consumer.GroupSpec;
 import dev.skein.replication.consumer.GroupStatus;
 import dev.skein.replication.consumer.Lease;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -56,6 +57,34 @@ class DispatcherTest {
         second.acknowledge(second.take());
         shard.failOver();
         assertEquals(List.of("room 1", "room 3", "room 5"), shard.worker(10).held());
+    }
+
+    @Test
+    void aQuietChannelTakesTurnsWithBacklogsThatExceedTheBuffer() {
+        shard.define(group(false, 0));
+        for (int i = 0; i < 60; i++) {
+            shard.publish(100, "room.a", "room.b", "room.c", "room.d", "room.e", "room.f");
+        }
+        shard.publish(1, "room.quiet");
+        TestWorker worker = shard.worker(1);
+
+        List<String> delivered = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            delivered.addAll(worker.held());
+            worker.acknowledgeAll();
+            shard.run(100);
+        }
+
+        assertTrue(delivered.contains("room.quiet 1"), delivered::toString);
+        List<String> busy = delivered.stream()
+                .filter(lease -> lease.startsWith("room.a"))
+                .limit(8)
+                .toList();
+        assertEquals(
+                IntStream.rangeClosed(1, 8)
+                        .mapToObj(serial -> "room.a " + serial)
+                        .toList(),
+                busy);
     }
 
     @Test
