@@ -170,6 +170,7 @@ class ChangesIT {
         change(eve, "chat:erased", "'data':'SECRET-edit','change':{'kind':'edit','target':2}");
         change(eve, "chat:erased", "'change':{'kind':'react','target':1,'reaction':'SECRET-reaction'}");
         change(eve, "chat:erased", "'change':{'kind':'read','target':1}");
+        change(eve, "chat:erased", "'change':{'kind':'delete','target':3}");
         eventually(() ->
                 cluster.asRoot("Presence/ListMembers", "channel: 'chat:erased'").await("SECRET-info"));
         try (AccessProbe snapshot = cluster.storage.rpc("Admin/Snapshot", AccessCluster.ROOT, "")) {
@@ -191,6 +192,8 @@ class ChangesIT {
         assertEquals(List.of(), filesWith("SECRET"));
         String page = http("folded_history", "{'channel':'chat:erased','user':'eve'}", "\\{.*}}");
         assertTrue(page.contains("KEPT") && !page.matches(".*\"(eve|reactions|read)\".*"), page);
+        String plain = http("history", "{'channel':'chat:erased','limit':100}", "(?s)\\{.*\"epoch\".*}}");
+        assertTrue(plain.contains(json("'skein-edge-target':'3'")) && !plain.contains(json("'eve'")), plain);
         cluster.asRoot("Audit/ReadAudit", "").await("user.erase");
         http("erase_user", "{'user':'ann','cursor':'AAAA'}", "cursor: AAAA");
     }

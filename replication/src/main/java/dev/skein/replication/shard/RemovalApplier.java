@@ -50,11 +50,14 @@ final class RemovalApplier {
 
     CommandOutcome apply(Removal removal, Notice notice) throws InvalidProtocolBufferException {
         ChannelHead head = channels.head(removal.getChannel());
-        letters.removed(removal);
+        List<Removal> parts = SparedChanges.split(removal, writes, progress, head);
+        parts.forEach(letters::removed);
         RemovalResult.Builder result = RemovalRules.resolve(removal, writes, progress, head);
         // Memory may still hold trimmed messages for subscribers that keep up, so a deletion reports those too.
         long trimmed = UnsignedLongs.min(removal.getLastSerial(), head.firstSerial - 1);
-        deletions.delete(head, removal.getFirstSerial(), Math.max(trimmed, result.getLastSerial()));
+        long last = Math.max(trimmed, result.getLastSerial());
+        parts.forEach(
+                part -> deletions.delete(head, part.getFirstSerial(), UnsignedLongs.min(part.getLastSerial(), last)));
         for (PublishOutcome outcome : notice.publish()) {
             if (outcome instanceof PublishOutcome.Accepted accepted) {
                 result.setNoticeSerial(accepted.receipts().get(0).getSerial());

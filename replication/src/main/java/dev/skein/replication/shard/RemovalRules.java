@@ -16,6 +16,7 @@ import dev.skein.replication.shard.row.Refusals;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.Errors;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -68,6 +69,18 @@ final class RemovalRules {
 
     /** What a valid removal finds in a channel. */
     static RemovalResult.Builder resolve(Removal removal, StoreReader state, Progress progress, ChannelHead head) {
+        RemovalResult.Builder result = resolveWhole(removal, state, progress, head);
+        List<Removal> parts = SparedChanges.split(removal, state, progress, head);
+        return parts.equals(List.of(removal))
+                ? result
+                : result.setMessages(parts.stream()
+                        .mapToLong(part ->
+                                resolveWhole(part, state, progress, head).getMessages())
+                        .sum());
+    }
+
+    private static RemovalResult.Builder resolveWhole(
+            Removal removal, StoreReader state, Progress progress, ChannelHead head) {
         RemovalResult.Builder result =
                 RemovalResult.newBuilder().setEpoch(progress.epoch()).setIndex(progress.index);
         long first = Math.max(removal.getFirstSerial(), head.firstSerial);

@@ -29,8 +29,13 @@ final class TailEvents implements RemovalListener {
     public void hidden(ChannelHead head, HistoryGap range, RemovalCause cause) {
         boolean isNews =
                 switch (cause) {
-                    case DELETED, DELETED_BY_CHANGE, SUPERSEDED, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, LETTER_ENDED ->
-                        true;
+                    case DELETED,
+                            DELETED_BY_CHANGE,
+                            SUPERSEDED,
+                            WITH_ORIGINAL,
+                            WITH_TRIMMED_ORIGINAL,
+                            REPLACED_BY_EDIT,
+                            LETTER_ENDED -> true;
                     // Followers know each message's time to live, and a restore ends all tails.
                     case EXPIRED, RESTORED -> false;
                 };

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
@@ -88,7 +89,7 @@ final class ChangesTest {
     void limitsRefuseAChangeButNeverADeletion() {
         room.sendAll(List.of(message("ann", ""), message("ann", "")));
         room.sendAll(IntStream.range(0, Limits.REACTION_KINDS_MAX)
-                .mapToObj(i -> change("ann", "react", 1, "r" + i))
+                .mapToObj(i -> change("u" + i, "react", 1, "r" + i))
                 .toList());
         room.sendAll(Collections.nCopies(Limits.REVISIONS_MAX, change("ann", "append", 1, "x")));
         room.send(change("ann", "append", 2, "x".repeat(Limits.APPENDED_BYTES_MAX)));
@@ -97,13 +98,91 @@ final class ChangesTest {
                 Collections.nCopies(3, "TOO_MANY_CHANGES"),
                 room.sendAll(List.of(
                         change("bob", "react", 1, "new"),
-                        change("ann", "edit", 1, "x"),
+                        change("ann", "append", 1, "x"),
                         change("ann", "append", 2, "x"))));
         room.send(change("ann", "delete", 1, ""));
         assertFalse(room.commands.texts().contains("x"));
         assertTrue(shard.machine.housekeeping().hasOrphans(new GoneQueue(), shard.now));
         room.cleanUp();
         assertEquals(3, room.commands.texts().size());
+    }
+
+    @Test
+    void anEditAtTheLimitReplacesTheEarlierParts() throws IOException {
+        room.sendAll(List.of(message("ann", "start"), change("bob", "react", 1, "+")));
+        room.sendAll(Collections.nCopies(Limits.REVISIONS_MAX - 1, change("ann", "append", 1, "part")));
+        TestShard copy = shard.copy();
+
+        room.sendAll(List.of(
+                change("ann", "append", 1, "part"),
+                change("ann", "edit", 1, "whole"),
+                change("ann", "append", 1, "!")));
+
+        room.assertFollowedBy(copy);
+        for (TestShard replica : List.of(shard, copy, shard.copy())) {
+            assertEquals(List.of("1@8196 whole! +=1"), folded(replica, ""));
+        }
+        assertEquals(List.of("start", "", "whole", "!"), room.commands.texts());
+        assertEquals(5, room.derivedRows());
+    }
+
+    @Test
+    void oneUserLeavesReactionsForOthers() {
+        room.send(message("ann", "a"));
+        List<String> outcomes = room.sendAll(IntStream.range(0, 100)
+                .mapToObj(i -> change("eve", "react", 1, "r" + i))
+                .toList());
+
+        assertEquals(32, outcomes.indexOf("TOO_MANY_CHANGES"));
+        assertEquals("34", room.send(change("bob", "react", 1, "+")));
+        assertEquals("35", room.send(change("eve", "react", 1, "+")));
+    }
+
+    @Test
+    void aRangeSparesTheChangesOfOtherMessages() {
+        room.sendAll(List.of(
+                message("ann", "card"),
+                message("eve", "spam"),
+                change("ann", "edit", 1, "hidden"),
+                change("eve", "edit", 2, "spam"),
+                change("bob", "read", 2, ""),
+                message("eve", "spam")));
+
+        assertEquals(3, room.commands.remove(range(2, 6)).getMessages());
+        assertEquals(List.of("1@3 hidden"), folded(shard, ""));
+        assertEquals(2, unread(shard, "bob", 10).getRead());
+        room.commands.erase(shard.now);
+        assertFalse(room.commands.logHolds("spam"));
+
+        room.commands.remove(range(3, 3));
+        assertEquals(List.of("1@1 card"), folded(shard, ""));
+    }
+
+    @Test
+    void aDeletionCanBeRepeatedOnlyForASerialThatIsGone() {
+        room.sendAll(List.of(message("bob", "a"), message("ann", "b"), change("ann", "delete", 2, "")));
+        MessageBody.Builder again = change("", "delete", 2, "");
+        again.getChangeBuilder().setModerator(true);
+        assertEquals("TARGET_NOT_FOUND", room.send(again));
+
+        again.getChangeBuilder().setEvenIfGone(true);
+        assertEquals("4", room.send(again));
+        again.getChangeBuilder().setTarget(3);
+        assertEquals("TARGET_NOT_FOUND", room.send(again));
+    }
+
+    @Test
+    void levelSevenKeepsItsLimitsAndRanges() {
+        ChangingShard old = new ChangingShard(1, true, FeatureLevel.COMBINED);
+        old.send(message("ann", "a"));
+        old.sendAll(IntStream.range(0, Limits.REACTION_KINDS_MAX)
+                .mapToObj(i -> change("eve", "react", 1, "r" + i))
+                .toList());
+        old.sendAll(Collections.nCopies(Limits.REVISIONS_MAX, change("ann", "append", 1, "x")));
+
+        assertEquals("TOO_MANY_CHANGES", old.send(change("bob", "react", 1, "+")));
+        assertEquals("TOO_MANY_CHANGES", old.send(change("ann", "edit", 1, "b")));
+        assertEquals(2, old.commands.remove(range(2, 3)).getMessages());
     }
 
     @Test

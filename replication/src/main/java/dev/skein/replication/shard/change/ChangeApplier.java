@@ -49,7 +49,7 @@ public final class ChangeApplier implements RemovalListener {
     private final List<Deleted> deleted = new ArrayList<>();
     private final List<GoneMessage> gone = new ArrayList<>();
 
-    private record Deleted(String channel, Located message) {}
+    private record Deleted(String channel, List<Located> messages, RemovalCause cause) {}
 
     public ChangeApplier(ChangeIndex index, ChannelTable channels, Deletions deletions) {
         this.writes = index.writes();
@@ -73,6 +73,10 @@ public final class ChangeApplier implements RemovalListener {
             MessageBody body = MessageFields.decode(section.message(slice.ordinal() + i));
             Label label = Label.of(channel, section, body);
             channels.label(head, firstSerial + i, label);
+            if (label.kind() == ChangeKind.CHANGE_KIND_EDIT) {
+                List<Located> replaced = index.dropFullRevisions(new ChangeRows(writes, head), label.target());
+                deleted.add(new Deleted(head.channel(), replaced, RemovalCause.REPLACED_BY_EDIT));
+            }
             index.add(
                     head,
                     new Located(firstSerial + i, label, progress.index, progress.logTime, slice, i),
@@ -82,7 +86,7 @@ public final class ChangeApplier implements RemovalListener {
                     : null;
             if (target != null) {
                 gone.addAll(index.remove(head, List.of(target.message()), false));
-                deleted.add(new Deleted(head.channel(), target.message()));
+                deleted.add(new Deleted(head.channel(), List.of(target.message()), RemovalCause.DELETED_BY_CHANGE));
             }
         }
     }
@@ -93,7 +97,7 @@ public final class ChangeApplier implements RemovalListener {
                 switch (cause) {
                     case DELETED, EXPIRED, LETTER_ENDED, RESTORED -> head.hasLabels();
                     // This class has removed the rows already.
-                    case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL -> false;
+                    case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT -> false;
                     // A namespace with changes has no retention by key.
                     case SUPERSEDED -> false;
                 };
@@ -132,7 +136,7 @@ public final class ChangeApplier implements RemovalListener {
     /** Hides what the entry has deleted, and the changes of the messages that its cleanup names. Its runs must be indexed. */
     public void endEntry(@Nullable Cleanup cleanup) {
         for (Deleted each : deleted) {
-            hide(channels.head(each.channel), List.of(each.message), RemovalCause.DELETED_BY_CHANGE);
+            hideAll(channels.head(each.channel), each.messages, each.cause);
         }
         deleted.clear();
         removeChanges(gone, Limits.REVISIONS_MAX, false);
@@ -172,6 +176,12 @@ public final class ChangeApplier implements RemovalListener {
         changes.sort(Comparator.comparingLong(Located::serial));
         changes.forEach(change -> index.drop(rows, change));
         RemovalCause cause = isTrimmed(head, target) ? RemovalCause.WITH_TRIMMED_ORIGINAL : RemovalCause.WITH_ORIGINAL;
+        hideAll(head, changes, cause);
+        return changes.size();
+    }
+
+    /** They are in serial order. */
+    private void hideAll(ChannelHead head, List<Located> changes, RemovalCause cause) {
         for (int from = 0, to = 1; to <= changes.size(); to++) {
             if (to == changes.size()
                     || changes.get(to).serial() != changes.get(to - 1).serial() + 1) {
@@ -179,7 +189,6 @@ public final class ChangeApplier implements RemovalListener {
                 from = to;
             }
         }
-        return changes.size();
     }
 
     private boolean isTrimmed(ChannelHead head, long serial) {

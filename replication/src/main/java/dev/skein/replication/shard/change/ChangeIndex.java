@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.change;
 
+import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.GoneMessage;
@@ -111,6 +112,19 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         }
         revised.forEach(serial -> refold(rows, Objects.requireNonNull(rows.original(serial))));
         return gone;
+    }
+
+    /** Drops and returns a readable message's edits and appends, if they are at their limit. */
+    List<Located> dropFullRevisions(ChangeRows rows, long serial) {
+        Original target = rows.original(serial);
+        if (target == null || target.revisions < Limits.REVISIONS_MAX) {
+            return List.of();
+        }
+        List<Located> revisions = rows.revisions(serial, 0);
+        revisions.forEach(revision -> drop(rows, revision));
+        target.clearRevisions();
+        save(rows, target);
+        return revisions;
     }
 
     /** Removes the rows of a change, and leaves its target as it is. */

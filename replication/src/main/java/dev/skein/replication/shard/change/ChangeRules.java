@@ -1,10 +1,12 @@
 package dev.skein.replication.shard.change;
 
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.dedup.Publication;
@@ -35,6 +37,9 @@ record ChangeRules(ChangeRows rows, Progress progress, Change change, Label labe
         if (label.kind() == ChangeKind.CHANGE_KIND_READ) {
             return marker();
         }
+        if (repeatsDeletion()) {
+            return null;
+        }
         Original target = rows.original(label.target());
         if (target == null || target.expiresMillis() <= progress.logTime) {
             boolean unlabelled = rows.head().firstReadable() <= label.target()
@@ -45,6 +50,16 @@ record ChangeRules(ChangeRows rows, Progress progress, Change change, Label labe
                             : "a message that is not deleted, expired or itself a change");
         }
         return ChangeKinds.isReaction(label.kind()) ? reaction(target) : revision(target);
+    }
+
+    private boolean repeatsDeletion() {
+        return change.getEvenIfGone()
+                && change.getModerator()
+                && label.kind() == ChangeKind.CHANGE_KIND_DELETE
+                && progress.hasLevel(FeatureLevel.CROWDS)
+                && (label.target() < rows.head().firstReadable()
+                        || !Gaps.overlapping(rows.state(), rows.head(), label.target(), label.target(), 1)
+                                .isEmpty());
     }
 
     private boolean isOfThisHistory() {
@@ -82,7 +97,18 @@ record ChangeRules(ChangeRows rows, Progress progress, Change change, Label labe
         }
         return target.reactions().containsKey(label.reaction())
                 ? null
-                : limit("different reactions", target.reactions().size() + 1L, Limits.REACTION_KINDS_MAX);
+                : newReaction(target.reactions().size());
+    }
+
+    /** A user adds a new reaction only while more are free than they have, so the last ones are left to others. */
+    private @Nullable Publication newReaction(int kinds) {
+        int free = Limits.REACTION_KINDS_MAX - kinds;
+        if (free > 0 && free <= kinds && progress.hasLevel(FeatureLevel.CROWDS)) {
+            int own =
+                    rows.reactions(label.user(), label.target(), label.target()).size();
+            return limit("this user's reactions", own + 1L, free);
+        }
+        return limit("different reactions", kinds + 1L, Limits.REACTION_KINDS_MAX);
     }
 
     private @Nullable Publication revision(Original target) {
@@ -98,7 +124,9 @@ record ChangeRules(ChangeRows rows, Progress progress, Change change, Label labe
                     Checks.text("change.expected_version", Long.toUnsignedString(change.getExpectedVersion()), version);
             return new Publication.Denied(Errors.of(Reason.REASON_VERSION_CONFLICT, text, Map.of("version", version)));
         }
-        if (label.kind() == ChangeKind.CHANGE_KIND_DELETE) {
+        // An edit beyond the limit replaces the earlier edits and appends.
+        if (label.kind() == ChangeKind.CHANGE_KIND_DELETE
+                || (label.kind() == ChangeKind.CHANGE_KIND_EDIT && progress.hasLevel(FeatureLevel.CROWDS))) {
             return null;
         }
         Publication full = limit("edits and appends", target.revisions + 1L, Limits.REVISIONS_MAX);

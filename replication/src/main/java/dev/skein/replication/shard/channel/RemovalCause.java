@@ -14,6 +14,8 @@ public enum RemovalCause {
     WITH_ORIGINAL,
     /** They are changes of a message that retention has trimmed. */
     WITH_TRIMMED_ORIGINAL,
+    /** They are edits and appends that had reached their limit, and a further edit has replaced them. */
+    REPLACED_BY_EDIT,
     /** A dead letter was retracted, or has reached its end of life. */
     LETTER_ENDED,
     /** The backup that is being restored had lost them already. */

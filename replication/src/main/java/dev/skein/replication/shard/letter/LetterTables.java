@@ -82,7 +82,7 @@ public final class LetterTables implements RemovalListener {
     public void hidden(ChannelHead head, HistoryGap gap, RemovalCause cause) {
         boolean retracts =
                 switch (cause) {
-                    case DELETED_BY_CHANGE, WITH_ORIGINAL -> true;
+                    case DELETED_BY_CHANGE, WITH_ORIGINAL, REPLACED_BY_EDIT -> true;
                     // A letter outlives its original, so removed(), keyed() and remove() act even if nothing is hidden.
                     case DELETED, SUPERSEDED, LETTER_ENDED -> false;
                     // A letter has its own time to live, and retention and restores leave it alone.

@@ -1,10 +1,12 @@
 package dev.skein.server.admin.users;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeleteMessagesResponse;
 import dev.skein.proto.admin.v1.SerialRange;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.PatternEvent;
@@ -51,17 +53,30 @@ record UserMessages(MessagingServices messaging, String user) {
         long epoch = found.through().getEpoch();
         CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
         for (PatternEvent event : found.messages()) {
-            StoredMessage message = event.getMessage();
-            // A dead letter goes without an announcement, as it does with its original.
-            boolean announced =
-                    changes && !message.getBody().hasChange() && !LetterFormat.isLetter(message.getProducer());
-            CompletableFuture<Boolean> done =
-                    announced ? deleteByChange(event, epoch) : CompletableFuture.completedFuture(false);
-            total = total.thenCombine(
-                    done.thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(1L) : remove(event, epoch)),
-                    Long::sum);
+            total = total.thenCombine(delete(event, epoch, changes), Long::sum);
         }
         return total;
+    }
+
+    private CompletableFuture<Long> delete(PatternEvent event, long epoch, boolean changes) {
+        StoredMessage message = event.getMessage();
+        Change change = message.getBody().getChange();
+        Change.Builder deletion = Change.newBuilder()
+                .setKind(ChangeKind.CHANGE_KIND_DELETE)
+                .setEpoch(epoch)
+                .setModerator(true);
+        if (change.getKind() == ChangeKind.CHANGE_KIND_DELETE
+                && messaging.shards().featureLevel() >= FeatureLevel.CROWDS) {
+            // Readers that are behind still need the deletion, so one without a name takes its place.
+            return announce(event, deletion.setTarget(change.getTarget()).setEvenIfGone(true))
+                    .thenCompose(announced -> remove(event, epoch));
+        }
+        // A dead letter goes without an announcement, as it does with its original.
+        if (!changes || message.getBody().hasChange() || LetterFormat.isLetter(message.getProducer())) {
+            return remove(event, epoch);
+        }
+        return announce(event, deletion.setTarget(message.getSerial()))
+                .thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(1L) : remove(event, epoch));
     }
 
     private CompletableFuture<ScanShardResponse> scan(ShardId shard, ScanShardRequest.Builder from) {
@@ -102,16 +117,12 @@ record UserMessages(MessagingServices messaging, String user) {
     }
 
     /** A change also takes the message off the screens that show it. False if it was refused, for whatever reason. */
-    private CompletableFuture<Boolean> deleteByChange(PatternEvent event, long epoch) {
+    private CompletableFuture<Boolean> announce(PatternEvent event, Change.Builder deletion) {
         Section.Builder section = Section.newBuilder();
         section.addChannelsBuilder()
                 .setChannel(event.getChannel())
                 .addMessagesBuilder()
-                .getChangeBuilder()
-                .setKind(ChangeKind.CHANGE_KIND_DELETE)
-                .setTarget(event.getMessage().getSerial())
-                .setEpoch(epoch)
-                .setModerator(true);
+                .setChange(deletion);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         Loop loop = messaging.loops().of(event.getChannel().hashCode());
         loop.execute(() -> {

@@ -52,6 +52,11 @@ final class ChangeCheck {
                     change.getExpectedVersion() == 0, "change.expected_version", change.getExpectedVersion(), none);
             Checks.check(!change.getModerator(), "change.moderator", true, none);
         }
+        Checks.check(
+                !change.getEvenIfGone() || (kind == ChangeKind.CHANGE_KIND_DELETE && change.getModerator()),
+                "change.even_if_gone",
+                true,
+                "false, except in a moderator's deletion");
         checkKnown(change);
     }
 

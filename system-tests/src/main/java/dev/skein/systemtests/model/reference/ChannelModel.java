@@ -53,8 +53,11 @@ public final class ChannelModel {
     }
 
     void delete(long first, long last) {
-        withdrawn.addAll(assigned.subMap(first, true, last, true).values());
-        readable.subMap(first, true, last, true).clear();
+        boolean sparesChanges = first > 1 && first < last;
+assigned.subMap(first, true, last, true).forEach((serial, item) -> {
+boolean foreign = item.followsTarget() ? item.target() < first : item.change().isPresent();
+if (!(sparesChanges && foreign && readable.containsKey(serial))) { withdrawn.add(item); readable.remove(serial); }
+});
         withdrawn.addAll(removeOrphans());
     }
 
