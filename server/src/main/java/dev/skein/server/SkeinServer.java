@@ -163,6 +163,7 @@ public final class SkeinServer implements AutoCloseable {
                 house.every(LetterRelay.TICK_MILLIS, messaging.letterRelay()::tick);
             }
             facts.countSessionsWith(messaging.sessions()::count);
+            facts.measureFanoutWith(messaging.services().fanout()::utilization);
 
             draining = new Draining(
                     self.region(),

@@ -72,12 +72,17 @@ final class AccessCluster implements AutoCloseable {
     private final ManagedChannel admin;
 
     AccessCluster(Path directory, Function<HookServer.Asked, String> hooks) throws Exception {
+        this(directory, "", hooks);
+    }
+
+    AccessCluster(Path directory, String nodeOptions, Function<HookServer.Asked, String> hooks) throws Exception {
         backend = new HookServer(hooks);
-        String options = OPTIONS.formatted(
-                Files.writeString(directory.resolve("root"), ROOT.substring("apikey ".length())),
-                each("'subscribe,publish,history,presence,delete=%s'"),
-                each("'subscribe,publish,history,presence=%s'"),
-                backend.url());
+        String options = nodeOptions
+                + OPTIONS.formatted(
+                        Files.writeString(directory.resolve("root"), ROOT.substring("apikey ".length())),
+                        each("'subscribe,publish,history,presence,delete=%s'"),
+                        each("'subscribe,publish,history,presence=%s'"),
+                        backend.url());
         storage = new Node(new TestNodes(directory, NAMESPACES.replace("\n", ""), "us")
                 .withUniqueNames()
                 .withNodeOptions(options)

@@ -70,8 +70,10 @@ final class Sessions {
         }
         parts.open().add(session);
         session.loop().execute(() -> {
-            session.begin();
-            parts.open().redirectIfRefusing(session);
+            if (!session.ended && registry.charge(session, Caller.shareOf(caller))) {
+                session.begin();
+                parts.open().redirectIfRefusing(session);
+            }
         });
         return Optional.of(session);
     }

@@ -132,7 +132,7 @@ public final class MessagingServices implements AutoCloseable {
             proposals.forget(namespace -> shards.namespace(namespace).isEmpty());
         });
         sessions = new SessionRegistry(
-                self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
+                self, parts.sessionLimits.sessionsMax(), fanout.shares(), loops, parts.time, parts.random);
         parts.metrics.register("deliver.replicaReads", readers.reads());
         parts.metrics.gauge("deliver.readsQueued", () -> readers::queued);
     }

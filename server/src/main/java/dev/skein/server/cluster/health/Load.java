@@ -50,26 +50,26 @@ public final class Load {
         return rssBytes;
     }
 
-    /** 0 to 100: the scarcest of CPU, heap, event loops and sessions. */
-    int percent(int sessions, int sessionsMax) {
-        return (int) Math.min(100, Math.round(100 * scarcest(sessions, sessionsMax)));
+    /** 0 to 100: the scarcest of CPU, heap, event loops and the used fraction of sessions or subscriptions. */
+    int percent(double fill) {
+        return (int) Math.min(100, Math.round(100 * scarcest(fill)));
     }
 
     /**
-     * 0 to 1: the scarcest of CPU, event loops and sessions. The heap is left out: its figure falls only after a full
+     * 0 to 1: the scarcest of CPU, event loops and that fill. The heap is left out: its figure falls only after a full
      * collection, so it would keep an autoscaler from scaling in.
      */
-    double utilization(int sessions, int sessionsMax) {
-        return Math.min(1, Math.max(Math.max(cpu, lag), (double) sessions / sessionsMax));
+    double utilization(double fill) {
+        return Math.min(1, Math.max(Math.max(cpu, lag), fill));
     }
 
     /** Whether clients should rather go elsewhere. */
-    boolean overloaded(int sessions, int sessionsMax) {
-        return tooMuch || (double) sessions / sessionsMax >= OVERLOAD;
+    boolean overloaded(double fill) {
+        return tooMuch || fill >= OVERLOAD;
     }
 
-    private double scarcest(int sessions, int sessionsMax) {
-        return Math.max(Math.max(cpu, heap), Math.max(lag, (double) sessions / sessionsMax));
+    private double scarcest(double fill) {
+        return Math.max(Math.max(cpu, heap), Math.max(lag, fill));
     }
 
     private static double fullness(MemoryPoolMXBean pool) {

@@ -14,6 +14,7 @@ import dev.skein.server.config.NodeEntry;
 import dev.skein.server.runtime.NodeContext;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -30,6 +31,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     private final Load load;
     private volatile IntSupplier sessions = () -> 0;
     private volatile Supplier<NodeVitals> vitals = NodeVitals::getDefaultInstance;
+    private volatile DoubleSupplier subscriptions = () -> 0;
     private volatile boolean draining;
     private volatile String edgeAddress = "";
     private volatile boolean shedding;
@@ -56,6 +58,15 @@ public final class NodeFacts implements Supplier<MemberRecord> {
         sessions = counter;
     }
 
+    /** Where the used fraction of the fan-out's limits comes from. */
+    public void measureFanoutWith(DoubleSupplier utilization) {
+        subscriptions = utilization;
+    }
+
+    private double fill() {
+        return Math.max((double) sessions.getAsInt() / sessionsMax, subscriptions.getAsDouble());
+    }
+
     /** Where its metrics for the console come from. */
     public void vitalsFrom(Supplier<NodeVitals> source) {
         vitals = source;
@@ -68,7 +79,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
 
     /** The input of an autoscaler, from 0 to 1; see {@link Load#utilization}. */
     public double utilization() {
-        return load.utilization(sessions.getAsInt(), sessionsMax);
+        return load.utilization(fill());
     }
 
     void draining(boolean on) {
@@ -111,8 +122,8 @@ public final class NodeFacts implements Supplier<MemberRecord> {
                 .setZone(self.zone())
                 .setPeerAddress(self.peer())
                 .setClientAddress(self.client())
-                .setLoadPercent(load.percent(count, sessionsMax))
-                .setOverloaded(load.overloaded(count, sessionsMax))
+                .setLoadPercent(load.percent(fill()))
+                .setOverloaded(load.overloaded(fill()))
                 .setDraining(draining)
                 .setQuarantined(replication.quarantined().orElse(""))
                 .setDisk(replication.disk().text())

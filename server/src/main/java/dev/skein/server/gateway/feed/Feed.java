@@ -112,9 +112,10 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
             refuse(denied);
             return;
         }
-        if (!closed) {
-            sessions.feeds().add(user(), this);
+        if (closed || !sessions.charge(this, share())) {
+            return;
         }
+        sessions.feeds().add(user(), this);
         ChannelRules rules = ChannelRules.of(parts.shards(), channel);
         dev.skein.proto.edge.v1.Error unruly = rules.subscribe(caller);
         Hook hook = rules.subscribeHook(parts.hooks(), caller);
@@ -236,6 +237,11 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
             end();
             sink.ended();
         }
+    }
+
+    @Override
+    public void evict(Error reason) {
+        refuse(reason);
     }
 
     /** The connection is gone, or has what it came for. */

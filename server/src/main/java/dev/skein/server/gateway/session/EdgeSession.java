@@ -25,6 +25,7 @@ import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.fanout.StartPace;
 import dev.skein.server.messaging.fanout.Subscription;
+import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -111,7 +112,12 @@ public final class EdgeSession implements Live {
     }
 
     /** What all sessions of a node share. */
-    record Shared(EdgeParts parts, Audience<EdgeSession> audience, PushCaches pushes, Consumer<Live> ended) {}
+    record Shared(
+            EdgeParts parts,
+            Audience<EdgeSession> audience,
+            PushCaches pushes,
+            SessionRegistry registry,
+            Consumer<Live> ended) {}
 
     private final class ConnectionOwner implements ClientConnection.Owner {
         @Override
@@ -423,6 +429,9 @@ public final class EdgeSession implements Live {
     }
 
     private void admitted(int commandId, ConnectRequest request, ByteString data) {
+        if (!shared.registry().charge(this, credential.requester().share())) {
+            return;
+        }
         state = State.CONNECTING;
         connectingNanos = parts.time().nanoTime();
         ConnectionClaims claims = credential.claims();

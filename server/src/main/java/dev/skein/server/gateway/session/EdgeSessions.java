@@ -59,7 +59,7 @@ public final class EdgeSessions implements GatewayCalls {
             Hooks hooks,
             int subscriptionsMax) {
         parts = new EdgeParts(messaging, access, audit, hooks, subscriptionsMax);
-        shared = new EdgeSession.Shared(parts, audience, new PushCaches(), this::ended);
+        shared = new EdgeSession.Shared(parts, audience, new PushCaches(), messaging.sessions(), this::ended);
         registry = messaging.sessions();
         open = registry.newGroup(SWEEP_MILLIS);
         messaging.parts().metrics().gauge("edge.sessions", () -> open::count);
@@ -93,6 +93,11 @@ public final class EdgeSessions implements GatewayCalls {
         L live = create.apply(parts.loops().here(opened.incrementAndGet()));
         open.add(live);
         return live;
+    }
+
+    /** See {@link SessionRegistry#charge}. */
+    public boolean charge(Live live, long share) {
+        return registry.charge(live, share);
     }
 
     public void ended(Live live) {

@@ -29,6 +29,11 @@ public interface Live extends ClientSession {
     }
 
     @Override
+    default void evict(Error reason) {
+        close(Farewell.TOO_MANY_REQUESTS.because(reason.getText()));
+    }
+
+    @Override
     default void abort() {
         close(Farewell.INTERNAL);
     }

@@ -1,7 +1,12 @@
 package dev.skein.server.messaging.fanout;
 
+import dev.skein.core.Checks;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.peer.locate.ShardMap.Located;
@@ -9,8 +14,8 @@ import dev.skein.server.runtime.loop.Loops;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,8 @@ final class ChannelTails implements AutoCloseable {
     private final FanoutLimits limits;
     private final RingBudget budget;
     private final Map<Located, Held> tails = new ConcurrentHashMap<>();
+    private final AtomicInteger subscriptions = new AtomicInteger();
+    private final FairShares shares;
     private volatile boolean closed;
 
     ChannelTails(Sources sources, Loops loops, TimeSource time, RandomGenerator random, FanoutLimits limits) {
@@ -35,6 +42,10 @@ final class ChannelTails implements AutoCloseable {
         this.time = time;
         this.random = random;
         this.limits = limits;
+        this.shares = new FairShares(
+                "subscriptions",
+                limits.channelsMax(),
+                () -> Math.min(limits.channelsMax() - size(), limits.subscriptionsMax() - subscriptions.get()));
         this.budget = new RingBudget(limits.ringBytesOfNodeMax());
         loops.of(0).schedule(RECONSIDER_MILLIS, this::reconsider);
     }
@@ -49,21 +60,51 @@ final class ChannelTails implements AutoCloseable {
         return tails.size();
     }
 
-    /** One more subscription of a channel; empty when the node follows too many channels. Balanced by {@link #release}. */
-    Optional<ChannelTail> acquire(Located channel) {
-        if (tails.size() >= limits.channelsMax() && !tails.containsKey(channel)) {
-            return Optional.empty();
+    FairShares shares() {
+        return shares;
+    }
+
+    /** 0 to 1: the used fraction of the channels or the subscriptions, whichever is larger. */
+    double utilization() {
+        return Math.max(
+                (double) size() / limits.channelsMax(), (double) subscriptions.get() / limits.subscriptionsMax());
+    }
+
+    /**
+     * One more subscription of a channel. Balanced by {@link #release}.
+     *
+     * @throws ReplicationException OVERLOADED if the node or this user has too many
+     */
+    ChannelTail acquire(Located channel, long share) {
+        requireBelow("subscriptions", subscriptions.get(), limits.subscriptionsMax());
+        if (!tails.containsKey(channel)) {
+            requireBelow("channels with subscribers", size(), limits.channelsMax());
         }
+        Error refusal = shares.take(share);
+        if (refusal != null) {
+            throw new ReplicationException(refusal);
+        }
+        subscriptions.incrementAndGet();
         Held held = tails.compute(channel, (key, present) -> {
             Held grown = present == null ? open(channel) : present;
             grown.subscriptions++;
             return grown;
         });
-        return Optional.of(held.tail);
+        return held.tail;
+    }
+
+    private static void requireBelow(String name, int count, int max) {
+        if (count >= max) {
+            throw new ReplicationException(
+                    Reason.REASON_OVERLOADED,
+                    Checks.text(name + " on this node", count + 1, "at most " + max + "; try another node"));
+        }
     }
 
     /** One subscription less. */
-    void release(Located channel) {
+    void release(Located channel, long share) {
+        shares.release(share);
+        subscriptions.decrementAndGet();
         tails.computeIfPresent(channel, (key, held) -> {
             held.subscriptions--;
             return held.subscriptions > 0 ? held : ended(held);

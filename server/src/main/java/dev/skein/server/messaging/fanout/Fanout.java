@@ -5,12 +5,13 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -25,6 +26,7 @@ public final class Fanout implements AutoCloseable {
 
     private final Subscription.Parts parts;
     private final PatternSubscriptions patterns;
+    private final AtomicLong layoutRevision = new AtomicLong(-1);
 
     public Fanout(
             String clusterId,
@@ -46,11 +48,22 @@ public final class Fanout implements AutoCloseable {
         registry.gauge("deliver.patternShards", () -> patterns::shardsFollowed);
         registry.gauge("deliver.ringBytes", () -> tails::ringBytes);
         registry.gauge("deliver.channels", () -> tails::size);
+        registry.gauge("deliver.channelsMax", () -> limits::channelsMax);
     }
 
     /** Reads of channels, wherever their replicas are. */
     public ChannelReads reads() {
         return reads;
+    }
+
+    /** The users' subscriptions. */
+    public FairShares shares() {
+        return tails.shares();
+    }
+
+    /** 0 to 1: how close the node is to its limits of channels and subscriptions. */
+    public double utilization() {
+        return tails.utilization();
     }
 
     public PatternSubscriptions patterns() {
@@ -78,27 +91,26 @@ public final class Fanout implements AutoCloseable {
      * @return null if it was refused
      */
     public @Nullable Subscription open(Subscribe request, Loop loop, Outlet outlet, Consumer<Error> refused) {
-        ShardMap.Located channel;
+        ChannelTail tail;
         try {
-            channel = shards.locate(request.getChannel());
-        } catch (ReplicationException unknown) {
-            refused.accept(unknown.error());
-            return null;
-        }
-        Optional<ChannelTail> tail = tails.acquire(channel);
-        if (tail.isEmpty()) {
-            refused.accept(Subscription.tooManyChannels(tails.size()));
+            tail = tails.acquire(shards.locate(request.getChannel()), outlet.share());
+        } catch (ReplicationException refusal) {
+            refused.accept(refusal.error());
             return null;
         }
         // The namespace may have been deleted before the tail was there to be told.
-        endIfDeleted(tail.get());
-        Subscription opened = new Subscription(parts, loop, outlet, request, tail.get());
+        endIfDeleted(tail);
+        Subscription opened = new Subscription(parts, loop, outlet, request, tail);
         opened.start(request.getStart());
         return opened;
     }
 
     /** Call it when the shard map has changed. Subscriptions end with their namespace, and leave moving replicas. */
     public void namespacesChanged() {
+        long revision = shards.layoutRevision();
+        if (layoutRevision.getAndSet(revision) == revision) {
+            return;
+        }
         tails.forEach(this::endIfDeleted);
         tails.chooseSources();
         parts.metrics().forget(namespace -> shards.namespace(namespace).isEmpty());

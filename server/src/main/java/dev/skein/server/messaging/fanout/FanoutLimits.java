@@ -1,5 +1,7 @@
 package dev.skein.server.messaging.fanout;
 
+import com.google.common.primitives.Ints;
+
 /**
  * Limits of the fan-out. A subscriber that needs more than a ring holds reads from the store.
  *
@@ -20,6 +22,20 @@ public record FanoutLimits(
         int batchBytesMax,
         int readsMax) {
 
-    /** For a node with a few hundred MiB. */
-    public static final FanoutLimits DEFAULT = new FanoutLimits(4_096, 1 << 20, 24L << 20, 100_000, 256, 128 << 10, 16);
+    private static final int CHANNELS_MIN = 100_000;
+    private static final int HEAP_BYTES_PER_CHANNEL = 8 << 10;
+    private static final int SUBSCRIPTIONS_PER_CHANNEL = 4;
+
+    /** For the heap of this process. */
+    public static final FanoutLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
+
+    static FanoutLimits ofHeap(long bytes) {
+        int channels = Ints.saturatedCast(Math.max(CHANNELS_MIN, bytes / HEAP_BYTES_PER_CHANNEL));
+        return new FanoutLimits(4_096, 1 << 20, Math.max(24L << 20, bytes / 32), channels, 256, 128 << 10, 16);
+    }
+
+    /** Subscriptions to all channels together; reached: OVERLOADED. */
+    public int subscriptionsMax() {
+        return Ints.saturatedCast((long) Math.max(CHANNELS_MIN, channelsMax) * SUBSCRIPTIONS_PER_CHANNEL);
+    }
 }

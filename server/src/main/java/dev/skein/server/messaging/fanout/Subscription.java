@@ -3,7 +3,6 @@ package dev.skein.server.messaging.fanout;
 import com.google.common.base.Utf8;
 import dev.skein.core.Backoff;
 import dev.skein.core.ChannelName;
-import dev.skein.core.Checks;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -22,7 +21,6 @@ import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
-import dev.skein.wire.Errors;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +129,7 @@ public final class Subscription {
         if (phase != Phase.CLOSED) {
             phase = Phase.CLOSED;
             readers.forget(this);
-            parts.tails.release(tail.located());
+            parts.tails.release(tail.located(), share);
         }
     }
 
@@ -489,12 +487,6 @@ public final class Subscription {
             reportSkipped();
             outlet.caughtUp(this, epoch, next - 1);
         }
-    }
-
-    static Error tooManyChannels(int channels) {
-        return Errors.of(
-                Reason.REASON_OVERLOADED,
-                Checks.text("channels with subscribers on this node", channels, "fewer; try another node"));
     }
 
     private enum Phase {

@@ -15,6 +15,7 @@ import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
@@ -43,7 +44,7 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
     /** Bytes that wait for the transport. Reached: the follow that brings more is ended. */
     private static final long QUEUE_BYTES_MAX = 4L << 20;
 
-    private static final int FOLLOWS_MAX = 100_000;
+    private static final int FOLLOWS_MAX = FanoutLimits.DEFAULT.subscriptionsMax();
 
     private final Replication replication;
     private final ShardMap shards;

@@ -35,6 +35,11 @@ public interface ClientSession {
     /** Ends the session now, because the node stops. */
     void shutDown(Error reason);
 
+    /** Ends the session now, because its user holds too much of this node. The client may retry later. */
+    default void evict(Error reason) {
+        shutDown(reason);
+    }
+
     /** Ends the session after an unexpected exception. */
     void abort();
 

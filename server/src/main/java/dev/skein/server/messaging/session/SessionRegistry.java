@@ -5,12 +5,14 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.access.Caller;
 import dev.skein.server.messaging.session.ClientSession.Redirect;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +32,12 @@ public final class SessionRegistry {
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final int sessionsMax;
+    private final FairShares sessionShares;
+    private final FairShares subscriptionShares;
+
+    /** The share that each session of a user is charged to. */
+    private final Map<ClientSession, Long> charged = new ConcurrentHashMap<>();
+
     private final Loops loops;
     private final TimeSource time;
     private final RandomGenerator random;
@@ -41,8 +49,16 @@ public final class SessionRegistry {
     private volatile boolean isolated;
     private volatile boolean closed;
 
-    public SessionRegistry(NodeId node, int sessionsMax, Loops loops, TimeSource time, RandomGenerator random) {
+    public SessionRegistry(
+            NodeId node,
+            int sessionsMax,
+            FairShares subscriptionShares,
+            Loops loops,
+            TimeSource time,
+            RandomGenerator random) {
         this.sessionsMax = sessionsMax;
+        this.sessionShares = new FairShares("sessions", sessionsMax, () -> sessionsMax - count());
+        this.subscriptionShares = subscriptionShares;
         this.loops = loops;
         this.time = time;
         this.random = random;
@@ -85,6 +101,35 @@ public final class SessionRegistry {
         }
         String text = Checks.text("sessions", count + 1, "at most " + sessionsMax + " on a node");
         return Optional.of(withEndpoints(Errors.of(Reason.REASON_OVERLOADED, text), elsewhere));
+    }
+
+    /**
+     * Charges an open session to its user, once that is known. Call it on the session's loop.
+     *
+     * @return false if the user has too many, and the session was ended
+     */
+    public boolean charge(ClientSession session, long share) {
+        Error refusal = sessionShares.take(share);
+        if (refusal != null) {
+            session.evict(withEndpoints(refusal, elsewhere));
+        } else if (share != Caller.SERVICE_SHARE) {
+            charged.put(session, share);
+        }
+        return refusal == null;
+    }
+
+    private void evictIfExcessive(ClientSession session) {
+        Long share = charged.get(session);
+        if (share == null) {
+            return;
+        }
+        Error excess = sessionShares.excess(share);
+        if (excess == null && session.subscriptionCount() > 0) {
+            excess = subscriptionShares.excess(share);
+        }
+        if (excess != null) {
+            session.evict(withEndpoints(excess, elsewhere));
+        }
     }
 
     /** The refusal with the client addresses to try instead. */
@@ -175,6 +220,10 @@ public final class SessionRegistry {
 
         public void remove(ClientSession session) {
             open.remove(session);
+            Long share = charged.remove(session);
+            if (share != null) {
+                sessionShares.release(share);
+            }
         }
 
         public int count() {
@@ -229,6 +278,7 @@ public final class SessionRegistry {
         private void tick(ClientSession session, boolean late) {
             try {
                 session.tick(time.nanoTime(), late);
+                evictIfExcessive(session);
             } catch (RuntimeException | java.lang.Error failure) {
                 log.warn("Closed a client session after an unexpected error", failure);
                 session.abort();

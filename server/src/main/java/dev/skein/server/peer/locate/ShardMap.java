@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,29 @@ public final class ShardMap {
 
     private volatile Snapshot now = new Snapshot(false, FeatureLevel.INITIAL, Map.of(), Map.of(), Map.of(), Map.of());
 
-    /** Takes over a newer control state. */
-    public void update(ControlState state) {
+    private final AtomicLong layoutRevision = new AtomicLong();
+
+    /** The last state. Guarded by the monitor. */
+    private ControlState layout = ControlState.getDefaultInstance();
+
+    /** Takes over a newer control state. Most entries, such as revocations, change nothing here. */
+    public synchronized void update(ControlState state) {
+        if (now.known != (state.getVersion() > 0)
+                || state.getFeatureLevel() != layout.getFeatureLevel()
+                || !state.getNamespacesList().equals(layout.getNamespacesList())
+                || !state.getNodesList().equals(layout.getNodesList())) {
+            rebuild(state);
+            layoutRevision.incrementAndGet();
+        }
+        layout = state;
+    }
+
+    /** Changes whenever a look-up may have another result. */
+    public long layoutRevision() {
+        return layoutRevision.get();
+    }
+
+    private void rebuild(ControlState state) {
         Map<String, NamespaceFacts> namespaces = new HashMap<>();
         Map<String, NamespaceSpec> specs = new HashMap<>();
         Map<String, NamespaceFacts> restoring = new HashMap<>();

@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
@@ -25,8 +26,10 @@ class SessionRegistryTest {
     private static final Duration SPREAD = Duration.ofMillis(500);
 
     private final ManualLoop loop = new ManualLoop();
+    private int freeSubscriptions = 100;
+    private final FairShares subscriptions = new FairShares("subscriptions", 100, () -> freeSubscriptions);
     private final SessionRegistry registry =
-            new SessionRegistry(new NodeId("n"), 40, new Loops(loop), loop, new Random(1));
+            new SessionRegistry(new NodeId("n"), 40, subscriptions, new Loops(loop), loop, new Random(1));
     private final SessionRegistry.Group grpc = registry.newGroup(250);
     private final SessionRegistry.Group gateway = registry.newGroup(500);
 
@@ -123,6 +126,64 @@ class SessionRegistryTest {
         assertEquals(Reason.REASON_DRAINING, registry.refusal().orElseThrow().getReason());
     }
 
+    @Test
+    void oneUserLeavesSessionsFreeAndGivesWayAsOthersArrive() {
+        List<Client> heavy = connect(1, 100);
+        assertEquals(32, alive(heavy));
+        loop.advance(500);
+        assertEquals(32, alive(heavy));
+
+        List<Client> others = new ArrayList<>();
+        for (int user = 2; user < 17; user++) {
+            others.addAll(connect(user, 2));
+            loop.advance(500);
+        }
+
+        assertEquals(30, alive(others));
+        assertEquals(8, alive(heavy));
+    }
+
+    @Test
+    void aUserGetsBackWhatTheyHaveClosedAndServicesHaveNoShare() {
+        connect(1, 100).forEach(gateway::remove);
+        assertEquals(32, alive(connect(1, 100)));
+        assertEquals(8, alive(connect(0, 8)));
+    }
+
+    @Test
+    void whenSubscriptionsRunShortOnlyTheHeavyUsersSubscribedSessionEnds() {
+        List<Client> clients = List.of(
+                connect(1, 1).get(0), connect(1, 1).get(0), connect(2, 1).get(0));
+        while (subscriptions.take(1) == null) {
+            clients.get(0).subscribed++;
+            freeSubscriptions--;
+        }
+        assertEquals(80, clients.get(0).subscribed);
+        assertNull(subscriptions.take(2));
+        clients.get(2).subscribed++;
+        freeSubscriptions = 5;
+
+        loop.advance(500);
+
+        assertEquals(
+                List.of("REASON_OVERLOADED", "", ""),
+                clients.stream().map(each -> each.end).toList());
+    }
+
+    private List<Client> connect(long share, int count) {
+        List<Client> clients = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            assertEquals(Optional.empty(), registry.refusal());
+            clients.addAll(open(gateway, 1));
+            registry.charge(clients.get(i), share);
+        }
+        return clients;
+    }
+
+    private static long alive(List<Client> clients) {
+        return clients.stream().filter(each -> each.end.isEmpty()).count();
+    }
+
     private void shed(Duration age, int count) {
         registry.shed(
                 OVERLOADED,
@@ -147,6 +208,7 @@ class SessionRegistryTest {
         private final long openedNanos = loop.nanoTime();
         private final List<Redirect> redirects = new ArrayList<>();
         private int ticks;
+        private int subscribed;
         private boolean broken;
         private String end = "";
 
@@ -157,7 +219,7 @@ class SessionRegistryTest {
 
         @Override
         public int subscriptionCount() {
-            return 0;
+            return subscribed;
         }
 
         @Override
@@ -181,6 +243,7 @@ class SessionRegistryTest {
         @Override
         public void shutDown(Error reason) {
             end = reason.getReason().name();
+            gateway.remove(this);
         }
 
         @Override
