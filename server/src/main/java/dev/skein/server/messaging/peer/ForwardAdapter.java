@@ -104,11 +104,15 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
             answer(ForwardResult.newBuilder().setCallId(call).setJoinsFragments(true));
             return;
         }
-        ByteString section = fragments.concat(frame.getSection());
-        boolean tooLarge = fragmentBytes > Limits.GRPC_MESSAGE_BYTES_MAX;
-        long sectionBytes = fragmentBytes + frame.getSection().size();
-        fragments = ByteString.EMPTY;
-        fragmentBytes = 0;
+        ByteString section = frame.getSection();
+        boolean tooLarge = false;
+        long sectionBytes = fragmentBytes + section.size();
+        if (!frame.getOvertakes()) {
+            section = fragments.concat(section);
+            tooLarge = fragmentBytes > Limits.GRPC_MESSAGE_BYTES_MAX;
+            fragments = ByteString.EMPTY;
+            fragmentBytes = 0;
+        }
         Optional<ShardReplica> replica = replica(frame.getGroup());
         if (tooLarge) {
             String text = Checks.text("section bytes", sectionBytes, "at most " + Limits.GRPC_MESSAGE_BYTES_MAX);

@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.publish;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +103,7 @@ final class ForwardLink {
     void propose(ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
         ForwardFrame.Builder frame =
                 ForwardFrame.newBuilder().setGroup(shard.group()).setSection(section.bytes());
-        retries.send(section, isBackedUp(), whenDone, answer -> call(frame, answer));
+        retries.send(section, isBackedUp(), whenDone, answer -> call(frame, section.producer(), answer));
     }
 
     private synchronized boolean isBackedUp() {
@@ -110,7 +112,7 @@ final class ForwardLink {
 
     /** Asks whether the node leads the shard: accepted without receipts, or refused with a hint. */
     void inquire(ShardId shard, Consumer<PublishOutcome> whenDone) {
-        call(ForwardFrame.newBuilder().setGroup(shard.group()), whenDone);
+        call(ForwardFrame.newBuilder().setGroup(shard.group()), ByteString.EMPTY, whenDone);
     }
 
     /**
@@ -142,14 +144,15 @@ final class ForwardLink {
         broken(null);
     }
 
-    private void call(ForwardFrame.Builder frame, Consumer<PublishOutcome> whenDone) {
-        Error refusal = tryCall(frame, whenDone);
+    private void call(ForwardFrame.Builder frame, ByteString producer, Consumer<PublishOutcome> whenDone) {
+        Error refusal = tryCall(frame, producer, whenDone);
         if (refusal != null) {
             whenDone.accept(new PublishOutcome.Refused(refusal));
         }
     }
 
-    private synchronized @Nullable Error tryCall(ForwardFrame.Builder frame, Consumer<PublishOutcome> whenDone) {
+    private synchronized @Nullable Error tryCall(
+            ForwardFrame.Builder frame, ByteString producer, Consumer<PublishOutcome> whenDone) {
         int size = frame.getSection().size() + FRAME_OVERHEAD_BYTES;
         if (calls.size() >= CALLS_MAX || bytes + size > BYTES_MAX) {
             return Errors.overloaded(
@@ -166,7 +169,7 @@ final class ForwardLink {
         }
         calls.put(lastCall, call);
         bytes += size;
-        present.queue.add(frame.setCallId(lastCall).build(), time.nanoTime());
+        present.queue.add(frame.setCallId(lastCall).build(), producer, time.nanoTime());
         present.watch();
         return null;
     }
@@ -225,13 +228,13 @@ final class ForwardLink {
     private void broken(@Nullable Stream which) {
         List<Call> unanswered;
         Stream present;
-        long firstUnsent;
+        Set<Long> unsent;
         synchronized (this) {
             present = stream;
             if (which != null && which != present) {
                 return;
             }
-            firstUnsent = present == null ? Long.MAX_VALUE : present.queue.close();
+            unsent = present == null ? Set.of() : present.queue.close();
             stream = null;
             wasBroken = true;
             brokenNanos = time.nanoTime();
@@ -246,7 +249,7 @@ final class ForwardLink {
             LOG.info("the stream of publishes to node {} broke with {} requests in flight", peer, unanswered.size());
         }
         unanswered.forEach(call -> call.whenDone.accept(NodeProposals.refused(
-                call.id < firstUnsent ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_NO_LEADER,
+                unsent.contains(call.id) ? Reason.REASON_NO_LEADER : Reason.REASON_OUTCOME_UNKNOWN,
                 "the stream to node " + peer + " broke")));
     }
 

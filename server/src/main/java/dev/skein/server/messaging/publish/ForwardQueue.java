@@ -3,12 +3,12 @@ package dev.skein.server.messaging.publish;
 import com.google.protobuf.ByteString;
 import dev.skein.core.SendWindow;
 import dev.skein.proto.node.v1.ForwardFrame;
-import java.util.ArrayDeque;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The frames that wait for one stream of forwarded publishes. They leave in order, paced by a {@link SendWindow}, so
+ * The frames that wait for one stream of forwarded publishes. They are paced by a {@link SendWindow}, so
  * that a large publish on a slow link does not delay the node's Raft heartbeats. Guarded by its link's lock.
  */
 final class ForwardQueue {
@@ -21,7 +21,7 @@ final class ForwardQueue {
     /** At 100 kbit/s. */
     private static final long NANOS_PER_BYTE_MAX = 80_000;
 
-    private final ArrayDeque<ForwardFrame> frames = new ArrayDeque<>();
+    private ForwardLines frames = new ForwardLines();
     private final SendWindow window = new SendWindow();
     private final ForwardFrame echo;
     private final Consumer<ForwardFrame> stream;
@@ -63,8 +63,8 @@ final class ForwardQueue {
         return splits ? UPLOAD_SILENCE_NANOS : UPLOAD_SILENCE_NANOS + window.probedBytes() * NANOS_PER_BYTE_MAX;
     }
 
-    void add(ForwardFrame frame, long nowNanos) {
-        frames.add(frame);
+    void add(ForwardFrame frame, ByteString producer, long nowNanos) {
+        frames.add(frame, producer);
         drain(nowNanos);
     }
 
@@ -74,17 +74,17 @@ final class ForwardQueue {
         drain(nowNanos);
     }
 
-    /** Drops what waits. Returns the first call that has not left whole, and that the peer thus cannot have proposed. */
-    long close() {
-        ForwardFrame first = frames.peek();
-        frames.clear();
-        return first == null ? Long.MAX_VALUE : first.getCallId();
+    /** Drops what waits. Returns the calls that have not left whole, and that the peer thus cannot have proposed. */
+    Set<Long> close() {
+        Set<Long> unsent = frames.calls();
+        frames = new ForwardLines();
+        return unsent;
     }
 
     private void drain(long nowNanos) {
         while (open && !frames.isEmpty()) {
             int room = window.room(nowNanos);
-            ForwardFrame next = room == 0 ? null : take(room);
+            ForwardFrame next = room == 0 ? null : frames.take(splits ? room : Integer.MAX_VALUE, echo);
             boolean probes = window.send(next == null ? 0 : next.getSerializedSize(), 0, nowNanos);
             if (next != null) {
                 stream.accept(next);
@@ -96,16 +96,5 @@ final class ForwardQueue {
                 return;
             }
         }
-    }
-
-    /** Takes the first frame, or as much of it as there is room for. */
-    private ForwardFrame take(int room) {
-        ForwardFrame first = frames.remove();
-        ByteString section = first.getSection();
-        if (!splits || section.size() <= room) {
-            return first;
-        }
-        frames.addFirst(first.toBuilder().setSection(section.substring(room)).build());
-        return echo.toBuilder().setFragment(section.substring(0, room)).build();
     }
 }

@@ -73,6 +73,23 @@ class ForwardAdapterIT {
     }
 
     @Test
+    void aSectionThatOvertakesLeavesTheFragmentsAlone() {
+        ByteString section = section("a", "b");
+
+        sendFragment(1, section.substring(0, 5));
+        frames.onNext(ForwardFrame.newBuilder()
+                .setCallId(2)
+                .setGroup(cluster.replica(0).shard().group())
+                .setSection(section("c"))
+                .setOvertakes(true)
+                .build());
+        send(3, section.substring(5));
+
+        assertEquals(List.of(1L), results.of(2).getRuns(0).getSerialsList());
+        assertEquals(List.of(2L, 3L), results.of(3).getRuns(0).getSerialsList());
+    }
+
+    @Test
     void refusesFragmentsAboveTheLimitOfAMessageAndGoesOn() {
         ByteString megabyte = ByteString.copyFrom(new byte[1 << 20]);
         for (int sent = 0; sent <= Limits.GRPC_MESSAGE_BYTES_MAX; sent += megabyte.size()) {

@@ -8,6 +8,7 @@ import dev.skein.proto.node.v1.ForwardFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +25,8 @@ class ForwardQueueTest {
         ForwardFrame small = frame(2, 10);
         queue.open(true, 0);
 
-        queue.add(large, 0);
-        queue.add(small, 0);
+        queue.add(large, ByteString.EMPTY, 0);
+        queue.add(small, ByteString.EMPTY, 0);
         assertTrue(sent.stream().mapToInt(frame -> frame.getFragment().size()).sum() <= WINDOW_BYTES);
 
         ByteString joined = ByteString.EMPTY;
@@ -46,7 +47,7 @@ class ForwardQueueTest {
 
     @Test
     void aPeerOfAnEarlierReleaseGetsWholeSections() {
-        queue.add(frame(1, 250_000), 0);
+        queue.add(frame(1, 250_000), ByteString.EMPTY, 0);
         assertEquals(List.of(), sent);
 
         queue.open(false, 0);
@@ -58,10 +59,50 @@ class ForwardQueueTest {
     @Test
     void aCallThatHasLeftOnlyInPartCannotHaveBeenProposed() {
         queue.open(true, 0);
-        queue.add(frame(1, 10), 0);
-        queue.add(frame(2, 250_000), 0);
+        queue.add(frame(1, 10), ByteString.EMPTY, 0);
+        queue.add(frame(2, 250_000), ByteString.EMPTY, 0);
 
-        assertEquals(2, queue.close());
+        assertEquals(Set.of(2L), queue.close());
+    }
+
+    @Test
+    void smallSectionsOvertakeOnlyThoseOfOtherPublishers() {
+        ByteString ann = ByteString.copyFromUtf8("ann");
+        ByteString bob = ByteString.copyFromUtf8("bob");
+        queue.open(true, 0);
+        queue.add(frame(1, 250_000), ann, 0);
+        queue.add(frame(2, 10), ann, 0);
+        queue.add(frame(3, 0), ByteString.EMPTY, 0);
+        queue.add(frame(4, 10), bob, 0);
+        queue.add(frame(5, 10), ByteString.EMPTY, 0);
+        queue.add(frame(6, 10), bob, 0);
+        queue.add(frame(7, 10).toBuilder().setGroup("default/1").build(), ann, 0);
+
+        queue.acknowledge(TimeUnit.MILLISECONDS.toNanos(100));
+
+        assertEquals(
+                List.of(3L, 4L, 7L),
+                sent.stream()
+                        .filter(ForwardFrame::getOvertakes)
+                        .map(ForwardFrame::getCallId)
+                        .toList());
+        assertEquals(Set.of(1L, 2L, 5L, 6L), queue.close());
+    }
+
+    @Test
+    void smallSectionsLeaveHalfOfTheLinkToALargeOne() {
+        ForwardLines lines = new ForwardLines();
+        lines.add(frame(1, 100_000), ByteString.copyFromUtf8("ann"));
+        for (int call = 2; call < 1_000; call++) {
+            lines.add(frame(call, 1_000), ByteString.copyFromUtf8("bob"));
+        }
+
+        int overtakers = 0;
+        while (lines.calls().contains(1L)) {
+            overtakers += lines.take(2_000, ForwardFrame.getDefaultInstance()).getOvertakes() ? 1 : 0;
+        }
+
+        assertEquals(100, overtakers, 10);
     }
 
     private static ForwardFrame frame(long call, int size) {
