@@ -367,7 +367,12 @@ public final class SkeinServer implements AutoCloseable {
                         .toList(),
                 router.members(),
                 replication.unheard());
-        return new NodeIsolationWatch(replication.controlReport().shard().group(), view, time, draining::nodeIsolated);
+        return new NodeIsolationWatch(
+                replication.controlReport().shard().group(),
+                view,
+                () -> NodeIsolationWatch.areLagging(replication.replicas()),
+                time,
+                draining::nodeIsolated);
     }
 
     /** Those that have nodes, whether or not this one has heard of them since it started. */

@@ -2,18 +2,22 @@ package dev.skein.server.cluster.health;
 
 import dev.skein.core.TimeSource;
 import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.replication.ShardReplica;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Notices that this node reaches neither a majority of the storage nodes nor any shard's leader. It covers clusters of
- * one or two regions, in which {@link IsolationWatch} never fires.
+ * one or two regions, in which {@link IsolationWatch} never fires. A node with {@link LossyLinkDetector lossy links}
+ * counts as isolated too.
  *
  * <p>The node cannot tell whether it is cut off or the others are down. So it only advises its clients to move, and
  * admits those that return, for whom it still has stored history. Called by one thread.
@@ -39,6 +43,7 @@ public final class NodeIsolationWatch implements Runnable {
 
     private final String controlGroup;
     private final Supplier<View> view;
+    private final LossyLinkDetector links;
     private final TimeSource time;
     private final Consumer<Boolean> isolated;
     private final long startedNanos;
@@ -47,19 +52,33 @@ public final class NodeIsolationWatch implements Runnable {
     private long dueNanos;
 
     /** @param isolated gets true repeatedly while the isolation lasts, and false once at its end */
-    public NodeIsolationWatch(String controlGroup, Supplier<View> view, TimeSource time, Consumer<Boolean> isolated) {
+    public NodeIsolationWatch(
+            String controlGroup,
+            Supplier<View> view,
+            BooleanSupplier lagging,
+            TimeSource time,
+            Consumer<Boolean> isolated) {
         this.controlGroup = controlGroup;
         this.view = view;
+        this.links = new LossyLinkDetector(lagging);
         this.time = time;
         this.isolated = isolated;
         this.startedNanos = time.nanoTime();
         this.dueNanos = startedNanos + PATIENCE_NANOS;
     }
 
+    /** Whether these replicas of a node lead nothing, and most of them are behind. */
+    public static boolean areLagging(Collection<? extends ShardReplica> replicas) {
+        return replicas.stream().noneMatch(ShardReplica::isLeader)
+                && 2 * replicas.stream().filter(ShardReplica::isBehind).count() > replicas.size();
+    }
+
     @Override
     public void run() {
         long now = time.nanoTime();
-        if (!isIsolated(view.get(), now)) {
+        View cluster = view.get();
+        boolean degraded = links.isDegraded(cluster, now);
+        if (!isIsolated(cluster, now) && !degraded) {
             dueNanos = now + PATIENCE_NANOS;
             if (told) {
                 told = false;

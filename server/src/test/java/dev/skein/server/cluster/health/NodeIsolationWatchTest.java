@@ -23,6 +23,7 @@ class NodeIsolationWatchTest {
             "control/0",
             () -> new NodeIsolationWatch.View(
                     NODES, NODES.stream().map(this::member).toList(), unheard),
+            () -> false,
             new TimeSource() {
                 @Override
                 public long wallMillis() {
