@@ -1,6 +1,8 @@
 package dev.skein.replication;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,8 +68,21 @@ public final class PublishRetries {
         Copy earlier = copies.putIfAbsent(key, own);
         return earlier != null
                 && earlier.waiting.size() < WAITING_MAX
-                && earlier.section.equals(own.section)
+                && (earlier.section.equals(own.section) || content(earlier).equals(content(own)))
                 && earlier.waiting.addAll(own.waiting);
+    }
+
+    /** A retry confirms the receipts that have arrived since the first attempt. */
+    private static ByteString content(Copy copy) {
+        try {
+            return PublishSection.newBuilder()
+                    .mergeFrom(copy.section)
+                    .clearConfirmedSequence()
+                    .build()
+                    .toByteString();
+        } catch (InvalidProtocolBufferException malformed) {
+            return copy.section;
+        }
     }
 
     private synchronized List<Consumer<PublishOutcome>> finish(Key key, Copy own) {

@@ -18,6 +18,7 @@ class PublishRetriesTest {
     private final PublishRetries forwards = new PublishRetries();
     private final List<Consumer<PublishOutcome>> forwarded = new ArrayList<>();
     private final List<PublishOutcome> outcomes = new ArrayList<>();
+    private long confirmed;
 
     @Test
     void aRetryGetsTheOutcomeOfTheCopyThatIsOnItsWay() throws Exception {
@@ -38,6 +39,15 @@ class PublishRetriesTest {
         send("producer", "a", 1, true);
 
         assertEquals(2, forwarded.size());
+    }
+
+    @Test
+    void aRetryMayConfirmMoreThanItsFirstAttempt() throws Exception {
+        send("producer", "a");
+        confirmed = 1;
+        send("producer", "a");
+
+        assertEquals(1, forwarded.size());
     }
 
     @Test
@@ -62,7 +72,8 @@ class PublishRetriesTest {
     private void send(String producer, String letter, int bytes, boolean queued) throws InvalidProtocolBufferException {
         Section.Builder section = Section.newBuilder()
                 .setProducer(ByteString.copyFromUtf8(producer))
-                .setFirstSequence(1);
+                .setFirstSequence(2)
+                .setConfirmedSequence(confirmed);
         section.addChannelsBuilder()
                 .setChannel("default:room")
                 .addMessagesBuilder()
