@@ -215,7 +215,7 @@ export class Skein {
 
   #page<T>(method: string, channel: string, { limit, before, consistent }: HistoryOptions): Promise<T> {
     const request = { channel, limit, before, includes: this.#knownSerial(channel), local: !consistent };
-    return this.#read([channel], (connection) => connection.page<T>(method, request));
+    return this.#read([channel], (connection) => connection.call<T>(method, request));
   }
 
   async #read<T>(channels: readonly string[], read: (connection: Connection) => Promise<T>): Promise<T> {
@@ -224,7 +224,7 @@ export class Skein {
     for (let failures = 0; ; failures++) {
       const connection = await this.#awaitConnection(channels, deadlineMs);
       try {
-        const attempt = () => this.#reads.run(() => this.#request(channels, () => read(connection)));
+        const attempt = () => this.#reads.run(() => this.#request(channels, () => connection.read(read)));
         return await (failures === 0 ? attempt() : this.#retriedReads.run(attempt));
       } catch (failure) {
         if (!toError(failure).temporary) {

@@ -2,13 +2,20 @@ import { Centrifuge, type Options } from 'centrifuge';
 import { Deferred, Semaphore } from './async.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
 import { Heartbeat, type HeartbeatTiming } from './heartbeat.js';
+import { DATA_BYTES_MAX, sizeOf } from './messages.js';
 import type { Candidate } from './regions.js';
 import { adapt, expireCalls } from './sdk.js';
 import type { Transport } from './transports.js';
 
 const TIMEOUT_MS = 10_000;
-/** The gateway may fetch a page over a slow link of its own, where a second request would only add to the queue. */
-const PAGE_TIMEOUT_MS = 30_000;
+/** The gateway may fetch a page over a slow link of its own, and reports it when that stalls. */
+const READ_TIMEOUT_MS = 300_000;
+/** Sending a smaller request again costs little. */
+const UPLOAD_BYTES_MIN = 6_000;
+/** Six tabs that share 100 kbit/s. */
+const UPLOAD_MS_PER_BYTE_MAX = 0.5;
+/** During an upload over HTTP, pings are a request and a pause apart. */
+const UPLOAD_PATIENCE_FACTOR = 4;
 /** Below the gateway's limits for unanswered commands. */
 const CALLS_MAX = 200;
 const SUBSCRIBES_MAX = 256;
@@ -38,7 +45,9 @@ export class Connection {
   /** How long it took to open: a few round trips. */
   openingMs = 0;
   readonly #calls = new Semaphore(CALLS_MAX);
-  #pages = 0;
+  #reads = 0;
+  #unansweredBytes = 0;
+  #progressMs = 0;
 
   constructor(
     readonly route: Route,
@@ -51,7 +60,8 @@ export class Connection {
       name: 'skein-js',
       timeout: TIMEOUT_MS,
     });
-    this.heartbeat = new Heartbeat(timing, () => this.#ping(), () => listener.suspect(this));
+    const patienceMs = () => timing.patienceMs() * (this.uploading ? UPLOAD_PATIENCE_FACTOR : 1);
+    this.heartbeat = new Heartbeat({ ...timing, patienceMs }, () => this.#ping(), () => listener.suspect(this));
     adapt(this.sdk, {
       greeted: ({ node, skein }) => {
         this.node = node;
@@ -77,17 +87,31 @@ export class Connection {
     this.sdk.connect();
   }
 
-  async call<T>(method: string, data: unknown): Promise<T> {
-    return (await this.request((sdk) => sdk.rpc(method, data))).data as T;
+  /** Whether large requests may still be on their way over HTTP. The browser does not report their progress. */
+  get uploading(): boolean {
+    const bytes = Math.min(this.#unansweredBytes, DATA_BYTES_MAX);
+    return bytes >= UPLOAD_BYTES_MIN && performance.now() - this.#progressMs < bytes * UPLOAD_MS_PER_BYTE_MAX;
   }
 
-  /** Calls a method whose response may be large. */
-  async page<T>(method: string, data: unknown): Promise<T> {
-    this.#pages++;
+  async call<T>(method: string, data: unknown): Promise<T> {
+    const bytes = this.route.transport === 'http_stream' ? sizeOf(data) : 0;
+    this.#progressMs = this.#unansweredBytes < UPLOAD_BYTES_MIN ? performance.now() : this.#progressMs;
+    this.#unansweredBytes += bytes;
     try {
-      return await this.call<T>(method, data);
+      return (await this.request((sdk) => sdk.rpc(method, data))).data as T;
     } finally {
-      this.#pages--;
+      this.#unansweredBytes -= bytes;
+      this.#progressMs = performance.now();
+    }
+  }
+
+  /** Runs a request whose response may be large, or may wait behind one that is. */
+  async read<T>(request: (connection: Connection) => Promise<T>): Promise<T> {
+    this.#reads++;
+    try {
+      return await request(this);
+    } finally {
+      this.#reads--;
     }
   }
 
@@ -124,7 +148,7 @@ export class Connection {
     const sentMs = performance.now();
     // A gateway of an earlier release refuses the method, which is a response too.
     await this.sdk.rpc('skein.ping', {}).catch(() => undefined);
-    expireCalls(this.sdk, sentMs - (this.#pages > 0 ? PAGE_TIMEOUT_MS : TIMEOUT_MS));
+    expireCalls(this.sdk, sentMs - (this.#reads > 0 ? READ_TIMEOUT_MS : TIMEOUT_MS));
   }
 
   #lost(reason: string, code: number = ErrorCode.connectionLost): SkeinError {

@@ -11,6 +11,13 @@ export function openTabChannel(name: string): BroadcastChannel | undefined {
   return isBrowser && typeof BroadcastChannel !== 'undefined' ? new BroadcastChannel(name) : undefined;
 }
 
+/** Whether requests to a URL use HTTP/2 or later. Another origin tells that only with `Timing-Allow-Origin`. */
+export function isMultiplexed(url: string): boolean {
+  const timings: Partial<Performance> = performance;
+  const last: Partial<PerformanceResourceTiming> | undefined = timings.getEntriesByName?.(url).at(-1);
+  return /^h[23]/.test(last?.nextHopProtocol ?? '');
+}
+
 export interface PageListener {
   /** The device has a network again, perhaps another one. */
   online(): void;

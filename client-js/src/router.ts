@@ -161,7 +161,8 @@ export class Router implements ConnectionListener, PageListener {
   #need(connection: Connection): Need {
     const idle = isHidden() ? Need.hidden : Need.visible;
     const inUse = this.listener.hasUnsent() || connection.heartbeat.awaitsResponse ? Need.sending : idle;
-    return connection === this.connection ? inUse : Need.standby;
+    const need = connection.uploading ? Need.uploading : inUse;
+    return connection === this.connection ? need : Need.standby;
   }
 
   #pause(connection: Connection): void {

@@ -1,6 +1,6 @@
 import { randomId, Timer } from './async.js';
 import type { Connection } from './connection.js';
-import { openTabChannel } from './page.js';
+import { isMultiplexed, openTabChannel } from './page.js';
 
 /** A browser opens so many HTTP/1.1 connections to one host, for all of its tabs together. */
 const STREAMS_MAX = 6;
@@ -22,6 +22,8 @@ export enum Need {
   hidden,
   visible,
   sending,
+  /** It would have to send much again, and frees a connection by itself. */
+  uploading,
 }
 
 interface Holder {
@@ -72,7 +74,7 @@ export class StreamLimit {
 
   /** The connection's heartbeat is overdue. */
   suspect(): void {
-    if (this.#tabs && !this.#watchesSilence) {
+    if (this.#tabs && !this.#watchesSilence && !isMultiplexed(`${this.connection.route.url}/emulation`)) {
       this.#watchSilence();
     }
   }
@@ -91,7 +93,7 @@ export class StreamLimit {
       const { silent, suspect } = this.connection.heartbeat;
       this.#watchesSilence = false;
       if (silent) {
-        this.#pauseOne(this.#others.filter(({ need }) => need !== Need.standby));
+        this.#pauseOne(this.#others.filter(({ need }) => need !== Need.standby && need !== Need.uploading));
       }
       if (suspect) {
         this.#watchSilence();
