@@ -14,6 +14,7 @@ import io.netty.channel.ChannelOption;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -190,7 +191,10 @@ public final class ReconnectingChannel extends ManagedChannel {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (connectedAtStart && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            // A caller that keeps its own time cancels with this cause.
+            boolean expired =
+                    status.getCode() == Status.Code.DEADLINE_EXCEEDED || status.getCause() instanceof TimeoutException;
+            if (connectedAtStart && expired) {
                 timedOut(startedNanos);
             }
             super.onClose(status, trailers);

@@ -1,6 +1,7 @@
 package dev.skein.server.peer;
 
 import com.google.common.collect.MapMaker;
+import dev.skein.server.runtime.SocketBytes;
 import dev.skein.wire.ArrivingBytes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A unary call whose response may be large. It has no deadline, and fails only after a time in which its connection has
@@ -28,6 +30,9 @@ final class Download {
     /** Ends a call that the peer has lost, on a connection that stays busy. */
     private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
+    /** More than heartbeats bring during a timeout, and less than the slowest link does. */
+    private static final long DRAINING_BYTES_MIN = 2 << 10;
+
     private static final Map<Channel, Connection> CONNECTIONS =
             new MapMaker().weakKeys().makeMap();
 
@@ -38,32 +43,62 @@ final class Download {
 
         long bytesNanos = System.nanoTime();
         long slowEndNanos = bytesNanos;
+
+        /** Cancelled calls, and how many of them have certainly left the link. */
+        long abandoned;
+
+        long drained;
     }
 
+    private final Channel channel;
     private final Connection connection;
+    private final long abandonedAtStart;
     private final long timeoutNanos;
     private final long startNanos = System.nanoTime();
     private boolean begun;
     private boolean ended;
     private long begunNanos;
+    private long socketBytes;
 
-    private Download(Connection connection, Duration timeout) {
-        this.connection = connection;
+    private Download(Channel channel, Duration timeout) {
+        this.channel = channel;
+        this.connection = CONNECTIONS.computeIfAbsent(channel, first -> new Connection());
+        this.socketBytes = SocketBytes.received(channel);
+        synchronized (connection) {
+            abandonedAtStart = connection.abandoned;
+        }
         this.timeoutNanos = timeout.toNanos();
     }
 
     /** The peer's timeout is for the first bytes of the response, unless other responses occupy the link. */
     static <Q, R> CompletableFuture<R> of(Peer peer, MethodDescriptor<Q, R> method, Q request) {
-        Connection connection = CONNECTIONS.computeIfAbsent(peer.channel(), first -> new Connection());
-        Download download = new Download(connection, peer.timeout());
+        Download download = new Download(peer.channel(), peer.timeout());
         ClientCall<Q, R> call =
                 new ArrivingBytes(download::arrived).interceptCall(method, CallOptions.DEFAULT, peer.channel());
         CompletableFuture<R> response = UnaryAnswer.of(answer -> ClientCalls.asyncUnaryCall(call, request, answer));
-        Context.CancellationListener abandon = cancelled -> call.cancel("the requester has left", null);
+        Context.CancellationListener abandon = cancelled -> download.abandon(call);
         peer.requester().lifetime().addListener(abandon, Runnable::run);
         response.whenComplete((value, failure) -> peer.requester().lifetime().removeListener(abandon));
         download.watch(call, response);
         return response;
+    }
+
+    private void abandon(ClientCall<?, ?> call) {
+        synchronized (connection) {
+            connection.abandoned++;
+        }
+        call.cancel("the requester has left", null);
+    }
+
+    /** Whether the link has been delivering what the peer had sent for cancelled calls, since this was last asked. */
+    private boolean isBehindAbandoned() {
+        synchronized (connection) {
+            long before = socketBytes;
+            socketBytes = SocketBytes.received(channel);
+            return connection.drained < connection.abandoned
+                    && socketBytes - before >= DRAINING_BYTES_MIN
+                    && System.nanoTime() - startNanos < WAIT_NANOS_MAX;
+        }
     }
 
     private void arrived() {
@@ -73,6 +108,7 @@ final class Download {
                 begun = true;
                 begunNanos = connection.bytesNanos;
                 connection.arriving++;
+                connection.drained = Math.max(connection.drained, abandonedAtStart);
             }
         }
     }
@@ -103,9 +139,11 @@ final class Download {
 
     private void watch(ClientCall<?, ?> call, CompletableFuture<?> response) {
         long leftNanos = leftNanos();
-        if (leftNanos <= 0) {
+        if (leftNanos <= 0 && isBehindAbandoned()) {
+            leftNanos = timeoutNanos;
+        } else if (leftNanos <= 0) {
             end();
-            call.cancel("the response has stalled", null);
+            call.cancel("the response has stalled", new TimeoutException());
             return;
         }
         response.copy().orTimeout(leftNanos, TimeUnit.NANOSECONDS).whenComplete((value, failure) -> {

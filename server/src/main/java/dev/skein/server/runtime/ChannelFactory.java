@@ -5,7 +5,6 @@ import dev.skein.router.ReconnectingChannel;
 import dev.skein.server.runtime.tls.NodeTransport;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.logging.Logger;
@@ -40,7 +39,6 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
     public ManagedChannel apply(String address) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
                 .eventLoopGroup(loops.peers())
-                .channelType(NioSocketChannel.class)
                 .executor(loops.services())
                 .offloadExecutor(loops.connects())
                 .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
@@ -48,6 +46,6 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .disableRetry();
         transport.protect(builder);
-        return ReconnectingChannel.build(builder, loops.peers());
+        return SocketBytes.counted(builder, counting -> ReconnectingChannel.build(counting, loops.peers()));
     }
 }

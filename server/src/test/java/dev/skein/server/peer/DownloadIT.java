@@ -1,7 +1,9 @@
 package dev.skein.server.peer;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
@@ -12,6 +14,7 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ReadChannelRequest;
 import dev.skein.proto.node.v1.ReadChannelResponse;
 import dev.skein.replication.jraft.rpc.WireProxy;
+import dev.skein.server.runtime.SocketBytes;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -20,6 +23,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,6 +49,7 @@ class DownloadIT {
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     private final CompletableFuture<Void> written = new CompletableFuture<>();
     private final Context.CancellableContext requester = Context.ROOT.withCancellation();
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private Server server;
     private WireProxy wire;
     private ManagedChannel channel;
@@ -55,7 +62,9 @@ class DownloadIT {
                 .build()
                 .start();
         wire = new WireProxy(new InetSocketAddress(loopback, server.getPort()), 200_000);
-        channel = NettyChannelBuilder.forTarget(wire.address()).usePlaintext().build();
+        channel = SocketBytes.counted(
+                NettyChannelBuilder.forTarget(wire.address()).usePlaintext().eventLoopGroup(loops),
+                NettyChannelBuilder::build);
         // Connecting must not count against the timeout.
         NodeServiceGrpc.newBlockingStub(channel).readChannel(request("empty"));
     }
@@ -65,6 +74,7 @@ class DownloadIT {
         channel.shutdownNow();
         wire.close();
         server.shutdownNow();
+        var unused = loops.shutdownGracefully();
     }
 
     @Test
@@ -100,6 +110,19 @@ class DownloadIT {
 
         ExecutionException failure = assertThrows(ExecutionException.class, () -> abandoned.get(60, TimeUnit.SECONDS));
         assertEquals("the requester has left", Status.fromThrowable(failure).getDescription());
+    }
+
+    @Test
+    void aResponseThatWaitsBehindAnAbandonedOneOutlastsTheTimeout() throws Exception {
+        CompletableFuture<ReadChannelResponse> abandoned = download("large");
+        eventually(() -> assertTrue(SocketBytes.received(channel) > 20_000));
+        requester.cancel(null);
+
+        var other = new Peer(new NodeId("far"), channel, TIMEOUT)
+                .download(NodeServiceGrpc.getReadChannelMethod(), request("empty"), ReadChannelResponse::getError);
+
+        assertEquals(ReadChannelResponse.getDefaultInstance(), other.get(60, TimeUnit.SECONDS));
+        assertTrue(abandoned.isCompletedExceptionally());
     }
 
     private CompletableFuture<ReadChannelResponse> download(String name) {

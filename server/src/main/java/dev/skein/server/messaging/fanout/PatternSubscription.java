@@ -9,11 +9,13 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.PatternToken;
+import io.grpc.Context;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -52,6 +54,7 @@ public final class PatternSubscription {
     private final NamespaceFacts namespace;
     private final Loop loop;
     private final PatternOutlet outlet;
+    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
     private final PatternPosition[] positions;
     private final List<Shard> shards;
     private final int pollBytes;
@@ -212,6 +215,7 @@ public final class PatternSubscription {
             Consumer<ScanShardResponse> onPage,
             Consumer<Error> onError) {
         node.reads
+                .onBehalfOf(new Requester(Requester.NODE.share(), lifetime))
                 .scan(shard.id, request.build(), loop)
                 .whenComplete((page, failure) -> loop.execute(() -> {
                     endIfDeleted();
@@ -240,10 +244,11 @@ public final class PatternSubscription {
         outlet.ended(error);
     }
 
-    /** Stops without telling the outlet. Polls in flight end by themselves within their wait. */
+    /** Stops without telling the outlet. Local polls in flight end by themselves within their wait. */
     public void close() {
         if (!closed) {
             closed = true;
+            lifetime.cancel(null);
             node.closed(this);
         }
     }

@@ -1,7 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.server.runtime.loop.Loop;
-import io.grpc.Context;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -36,7 +35,6 @@ public final class Pump {
     private int reads;
     private boolean scheduled;
     private boolean closed;
-    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     Pump(Loop loop, BooleanSupplier transportReady, int readsMax, int pageBytesMax) {
         this.loop = loop;
@@ -123,15 +121,9 @@ public final class Pump {
     /** Sends no more. */
     public void close() {
         closed = true;
-        lifetime.cancel(null);
         runnable.clear();
         toRead.clear();
         called.clear();
-    }
-
-    /** Cancelled when the pump closes. */
-    Context lifetime() {
-        return lifetime;
     }
 
     private void turn() {

@@ -56,6 +56,7 @@ public final class Subscription {
     private final ShardId shard;
     private final ChannelTail tail;
     private final TailReaders readers;
+    private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     private Phase phase = Phase.STARTING;
     private long demand;
@@ -128,6 +129,7 @@ public final class Subscription {
     public void close() {
         if (phase != Phase.CLOSED) {
             phase = Phase.CLOSED;
+            lifetime.cancel(null);
             readers.forget(this);
             parts.tails.release(tail.located(), share);
         }
@@ -179,7 +181,7 @@ public final class Subscription {
             readers.await(this);
         }
         parts.starts
-                .onBehalfOf(new Requester(share, Context.ROOT))
+                .onBehalfOf(new Requester(share, lifetime))
                 .resolve(shard, channel.full(), start)
                 .whenComplete((point, failure) -> loop.execute(() -> {
                     if (phase == Phase.STARTING) {
@@ -282,7 +284,7 @@ public final class Subscription {
                 .withinLogBytes(PAGE_LOG_BYTES_MAX);
         parts.metrics.storeRead();
         parts.reads
-                .onBehalfOf(new Requester(share, pump.lifetime()))
+                .onBehalfOf(new Requester(share, lifetime))
                 .page(shard, query, false)
                 .whenComplete((page, failure) -> loop.execute(() -> {
                     reading = false;

@@ -183,7 +183,7 @@ public final class FoldedReads {
                 shard,
                 all.getLocal(),
                 replica -> new UnreadSteps(replica, request).run(readers, peers.requester()),
-                peer -> peer.call(NodeServiceGrpc.getReadUnreadMethod(), request, ReadUnreadResponse::getError)
+                peer -> peer.download(NodeServiceGrpc.getReadUnreadMethod(), request, ReadUnreadResponse::getError)
                         .thenApply(ReadUnreadResponse::getCountsList));
     }
 

@@ -72,7 +72,7 @@ final class RemoteSource implements ChannelSource {
                 .setShare(peer.requester().share())
                 .setLinearizable(linearizable)
                 .build();
-        return peer.call(NodeServiceGrpc.getChannelHeadMethod(), request, ChannelHeadResponse::getError)
+        return peer.download(NodeServiceGrpc.getChannelHeadMethod(), request, ChannelHeadResponse::getError)
                 .thenApply(RemoteSource::extent);
     }
 

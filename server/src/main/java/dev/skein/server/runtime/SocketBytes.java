@@ -1,0 +1,49 @@
+package dev.skein.server.runtime;
+
+import com.google.common.collect.MapMaker;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** Counts what the sockets of a channel receive. gRPC reports nothing of a cancelled call's response. Thread-safe. */
+public final class SocketBytes {
+    private static final Map<Channel, AtomicLong> RECEIVED =
+            new MapMaker().weakKeys().makeMap();
+
+    private SocketBytes() {}
+
+    /** Builds a channel whose bytes are counted. The builder must have NIO event loops. */
+    public static ManagedChannel counted(
+            NettyChannelBuilder builder, Function<NettyChannelBuilder, ManagedChannel> build) {
+        AtomicLong received = new AtomicLong();
+        ManagedChannel channel = build.apply(builder.channelFactory(() -> new CountingSocket(received)));
+        RECEIVED.put(channel, received);
+        return channel;
+    }
+
+    /** Always 0 for a channel that was built elsewhere. */
+    public static long received(Channel channel) {
+        AtomicLong received = RECEIVED.get(channel);
+        return received == null ? 0 : received.get();
+    }
+
+    private static final class CountingSocket extends NioSocketChannel {
+        private final AtomicLong received;
+
+        CountingSocket(AtomicLong received) {
+            this.received = received;
+        }
+
+        @Override
+        protected int doReadBytes(ByteBuf into) throws Exception {
+            int bytes = super.doReadBytes(into);
+            received.addAndGet(Math.max(0, bytes));
+            return bytes;
+        }
+    }
+}
