@@ -1,8 +1,5 @@
 package dev.skein.systemtests.model;
 
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import java.util.Set;
 import static dev.skein.systemtests.model.nodes.Calls.await;
 import static dev.skein.systemtests.model.nodes.Calls.retry;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
@@ -18,8 +15,11 @@ import dev.skein.systemtests.model.readers.Disks;
 import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Item;
 import dev.skein.systemtests.model.reference.Model;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The steps that change messages, and erase a user. */
 record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
@@ -71,19 +71,24 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
         HistoryQuery news = HistoryQuery.oldestFirst(channel)
                 .withFrom(model.channel(channel).lastSerial() + 1)
                 .withLimit(HistoryQuery.LIMIT_MAX);
-        Set<Long> repeated = erased.stream().map(Model.Placed::item).filter(item -> item.is(Change.Kind.DELETE)).map(Item::target).collect(Collectors.toSet());
-Set<Long> announced = new HashSet<>();
-for (Message notice : retry(() -> await(nodes.operator().history(news))).messages()) {
+        Set<Long> repeated = erased.stream()
+                .map(Model.Placed::item)
+                .filter(item -> item.is(Change.Kind.DELETE))
+                .map(Item::target)
+                .collect(Collectors.toSet());
+        Set<Long> announced = new HashSet<>();
+        for (Message notice : retry(() -> await(nodes.operator().history(news))).messages()) {
             Item item = messages.changeItem("", notice.change().orElseThrow(), false);
             expect(
-                    repeated.contains(item.target()) || erased.stream().anyMatch(each -> each.serial() == item.target()),
+                    repeated.contains(item.target())
+                            || erased.stream().anyMatch(each -> each.serial() == item.target()),
                     "deletion in " + channel,
                     item,
                     "one of a message of " + user);
             messages.record(channel, notice.serial(), item);
-announced.add(item.target());
-}
-expect(announced.containsAll(repeated), "deletions in " + channel, announced, "also " + repeated);
+            announced.add(item.target());
+        }
+        expect(announced.containsAll(repeated), "deletions in " + channel, announced, "also " + repeated);
     }
 
     private static Change changeOf(Change.Kind kind, Fold.Line line) {

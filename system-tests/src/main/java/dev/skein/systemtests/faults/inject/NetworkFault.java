@@ -45,7 +45,10 @@ final class NetworkFault implements Fault {
     public String begin() throws IOException {
         return switch (kind) {
             case SLOW_LINK -> change(LinkChange.slow(SLOW_MILLIS));
-            case LOSSY_LINK -> { double percent = LOSSES[random.nextInt(LOSSES.length)]; yield change(LinkChange.lossy(percent)) + ", " + Math.round(percent) + " %"; }
+            case LOSSY_LINK -> {
+                double percent = LOSSES[random.nextInt(LOSSES.length)];
+                yield change(LinkChange.lossy(percent)) + ", " + Math.round(percent) + " %";
+            }
             case NARROW_LINK -> change(LinkChange.narrow(NARROW_BYTES));
             case SWIZZLE, FLAPPING_LINK, BROKEN_CONNECTIONS -> kind.word();
             default -> cut(chosen());

@@ -54,10 +54,14 @@ public final class ChannelModel {
 
     void delete(long first, long last) {
         boolean sparesChanges = first > 1 && first < last;
-assigned.subMap(first, true, last, true).forEach((serial, item) -> {
-boolean foreign = item.followsTarget() ? item.target() < first : item.change().isPresent();
-if (!(sparesChanges && foreign && readable.containsKey(serial))) { withdrawn.add(item); readable.remove(serial); }
-});
+        assigned.subMap(first, true, last, true).forEach((serial, item) -> {
+            boolean foreign =
+                    item.followsTarget() ? item.target() < first : item.change().isPresent();
+            if (!(sparesChanges && foreign && readable.containsKey(serial))) {
+                withdrawn.add(item);
+                readable.remove(serial);
+            }
+        });
         withdrawn.addAll(removeOrphans());
     }
 
