@@ -11,11 +11,20 @@ export function openTabChannel(name: string): BroadcastChannel | undefined {
   return isBrowser && typeof BroadcastChannel !== 'undefined' ? new BroadcastChannel(name) : undefined;
 }
 
-/** Whether requests to a URL use HTTP/2 or later. Another origin tells that only with `Timing-Allow-Origin`. */
-export function isMultiplexed(url: string): boolean {
-  const timings: Partial<Performance> = performance;
-  const last: Partial<PerformanceResourceTiming> | undefined = timings.getEntriesByName?.(url).at(-1);
-  return /^h[23]/.test(last?.nextHopProtocol ?? '');
+/**
+ * Reports whether the next request to a URL uses HTTP/2 or later. Another origin tells that only with
+ * `Timing-Allow-Origin`. Returns a function that ends the listening.
+ */
+export function watchProtocol(url: string, listener: (multiplexed: boolean) => void): () => void {
+  const observer = typeof PerformanceObserver === 'undefined' ? undefined : new PerformanceObserver((entries) => {
+    const request: Partial<PerformanceResourceTiming> | undefined = entries.getEntriesByName(url)[0];
+    if (request) {
+      observer?.disconnect();
+      listener(/^h[23]/.test(request.nextHopProtocol ?? ''));
+    }
+  });
+  observer?.observe({ entryTypes: ['resource'] });
+  return () => observer?.disconnect();
 }
 
 export interface PageListener {

@@ -1,6 +1,6 @@
 import { randomId, Timer } from './async.js';
 import type { Connection } from './connection.js';
-import { isMultiplexed, openTabChannel } from './page.js';
+import { openTabChannel, watchProtocol } from './page.js';
 
 /** A browser opens so many HTTP/1.1 connections to one host, for all of its tabs together. */
 const STREAMS_MAX = 6;
@@ -59,7 +59,9 @@ export class StreamLimit {
   readonly #silence = new Timer();
   readonly #host: string;
   readonly #tabs?: BroadcastChannel;
+  readonly #unwatch?: () => void;
   #others: Holder[] = [];
+  #multiplexed = false;
   #watchesSilence = false;
 
   constructor(
@@ -68,13 +70,16 @@ export class StreamLimit {
   ) {
     this.#host = connection.route.url.split('/')[2] ?? '';
     this.#tabs = openTabChannel(`skein-streams ${this.#host}`);
+    this.#unwatch = this.#tabs && watchProtocol(`${connection.route.url}/emulation`, (multiplexed) => {
+      this.#multiplexed = multiplexed;
+    });
     this.#tabs?.addEventListener('message', ({ data }) => this.#received(data as TabMessage));
     this.#send({ kind: 'count', from: this.#id });
   }
 
   /** The connection's heartbeat is overdue. */
   suspect(): void {
-    if (this.#tabs && !this.#watchesSilence && !isMultiplexed(`${this.connection.route.url}/emulation`)) {
+    if (this.#tabs && !this.#watchesSilence && !this.#multiplexed) {
       this.#watchSilence();
     }
   }
@@ -83,6 +88,7 @@ export class StreamLimit {
     this.#timer.clear();
     this.#silence.clear();
     this.#tabs?.close();
+    this.#unwatch?.();
   }
 
   #watchSilence(): void {

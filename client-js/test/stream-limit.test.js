@@ -6,7 +6,12 @@ import { Need, StreamLimit } from '../dist/stream-limit.js';
 function pausedBySilence(context, needs, nextHopProtocol) {
   const channels = new Set();
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  context.mock.method(globalThis.performance, 'getEntriesByName', () => [{ nextHopProtocol }]);
+  globalThis.PerformanceObserver = class {
+    constructor(report) {
+      this.observe = () => report({ getEntriesByName: () => [{ nextHopProtocol }] });
+      this.disconnect = () => undefined;
+    }
+  };
   globalThis.document = {};
   // It delivers at once, so that the test's clock alone decides.
   globalThis.BroadcastChannel = class {
