@@ -13,6 +13,9 @@ final class Attempt {
     /** Bytes of a channel around its name and messages, at most. */
     private static final int PART_FRAMING_BYTES = 16;
 
+    /** From this size on, a node lets a resend wait for the equal copy that it is still forwarding. */
+    private static final int LARGE_BYTES_MIN = 8 << 10;
+
     final PublishLane lane;
     final ByteString producer;
 
@@ -46,6 +49,7 @@ final class Attempt {
     boolean takes(PendingPublish next, long sequence, SectionSize size) {
         return !next.alone
                 && !publishes.get(0).alone
+                && !publishes.get(publishes.size() - 1).endsSection
                 && sequence == firstSequence + messages
                 && messages + next.size() <= size.messagesMax()
                 && bytes + bytesOf(next) <= size.bytesMax();
@@ -57,6 +61,11 @@ final class Attempt {
         publishes.add(publish);
         publish.underWay = true;
         publish.attempts++;
+    }
+
+    /** It is complete. A large one ends at the same place when it is sent again, so that it crosses a slow link once. */
+    void seal() {
+        publishes.get(publishes.size() - 1).endsSection |= bytes >= LARGE_BYTES_MIN;
     }
 
     /** Whether the lane still is the producer that sent it. */

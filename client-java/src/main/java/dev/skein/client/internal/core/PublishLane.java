@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server takes producer sequences strictly one after the other, so order is kept by numbering alone. A publish gets its number
  * when it is first sent, and at most {@link #WINDOW} numbers are unanswered at a time: the server remembers the serials of that many,
- * so each resend finds its original. A resend may draw the borders between sections anew.
+ * so each resend finds its original. A resend may draw the borders between small sections anew.
  *
  * <p>When an answer says "not now" or "not in this order", the lane <i>rewinds</i>: it sends nothing more until every attempt under way
  * has been answered, waits a little, and then sends all that is left, in order. While it rewinds it also closes numbering holes: a
@@ -290,6 +290,7 @@ final class PublishLane {
             }
             attempt.add(take());
         }
+        attempt.seal();
         return attempt;
     }
 
