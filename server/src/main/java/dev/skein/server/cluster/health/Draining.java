@@ -214,7 +214,7 @@ public final class Draining implements Consumer<Boolean> {
         } else if (isolated) {
             return "isolated: this region cannot reach a majority of regions";
         } else if (nodeIsolated) {
-            return "isolated: this node cannot reach a majority of nodes or any leader";
+            return "isolated: this node cannot reach a majority of nodes or any leader reliably";
         }
         return open && joined ? "" : Readiness.STARTING;
     }

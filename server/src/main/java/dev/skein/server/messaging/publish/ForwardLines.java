@@ -5,7 +5,10 @@ import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.node.v1.ForwardFrame;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -13,44 +16,52 @@ import java.util.stream.Stream;
  * Orders the frames that wait for a link, so that one publisher's burst does not block the others. Large sections wait
  * in the bulk line, and small ones overtake it with up to half of the link.
  *
- * <p>Only the sections of another shard or another producer are overtaken. One without a producer may belong to any
- * publisher, so it keeps its place among all of its shard. Not thread-safe.
+ * <p>The sections of one sender to one shard keep their order. Not thread-safe.
  */
 final class ForwardLines {
     /** The smallest send window. A section up to this size is never split. */
-    private static final int SMALL_BYTES_MAX = 8 << 10;
+    static final int SMALL_BYTES_MAX = 8 << 10;
 
-    private record Sender(String shard, ByteString producer) {}
+    private record Lane(String shard, Sender sender) {}
 
-    private record Waiting(ForwardFrame frame, Sender sender) {}
+    /** @param begun a fragment of it has left */
+    private record Waiting(ForwardFrame frame, Lane lane, boolean begun) {}
 
-    private final ArrayDeque<ForwardFrame> small = new ArrayDeque<>();
+    private final ArrayDeque<Waiting> small = new ArrayDeque<>();
     private final ArrayDeque<Waiting> bulk = new ArrayDeque<>();
-    private final Multiset<Sender> bulkSenders = HashMultiset.create();
-    private final Multiset<String> bulkShards = HashMultiset.create();
+    private final Multiset<Lane> bulkLanes = HashMultiset.create();
 
     /** The bytes of small frames that may leave before the bulk line's next turn. */
     private long credit;
 
     /** Call ids must ascend. */
-    void add(ForwardFrame frame, ByteString producer) {
-        Sender sender = new Sender(frame.getGroup(), producer);
-        int bytes = frame.getSection().size();
-        // A frame without a section only asks who leads.
-        if (bytes == 0 || (bytes <= SMALL_BYTES_MAX && !followsBulk(sender))) {
-            small.add(frame);
+    void add(ForwardFrame frame, Sender sender) {
+        Waiting added = new Waiting(frame, new Lane(frame.getGroup(), sender), false);
+        if (frame.getSection().size() <= SMALL_BYTES_MAX && !bulkLanes.contains(added.lane)) {
+            small.add(added);
         } else {
-            bulk.add(new Waiting(frame, sender));
-            bulkSenders.add(sender);
-            bulkShards.add(sender.shard);
+            bulk.add(added);
+            bulkLanes.add(added.lane);
         }
     }
 
-    private boolean followsBulk(Sender sender) {
-        return bulkShards.contains(sender.shard)
-                && (sender.producer.isEmpty()
-                        || bulkSenders.contains(sender)
-                        || bulkSenders.contains(new Sender(sender.shard, ByteString.EMPTY)));
+    /** Drops the frames of senders that have left, and returns their calls. */
+    List<Long> dropAbandoned() {
+        List<Long> dropped = new ArrayList<>();
+        Set<Sender> left = Stream.concat(small.stream(), bulk.stream())
+                .map(each -> each.lane.sender)
+                .filter(Sender::hasLeft)
+                .collect(Collectors.toSet());
+        if (!left.isEmpty()) {
+            Predicate<Waiting> abandoned = each -> !each.begun && left.contains(each.lane.sender);
+            Stream.concat(small.stream(), bulk.stream())
+                    .filter(abandoned)
+                    .forEach(each -> dropped.add(each.frame.getCallId()));
+            bulk.stream().filter(abandoned).forEach(each -> bulkLanes.remove(each.lane));
+            small.removeIf(abandoned);
+            bulk.removeIf(abandoned);
+        }
+        return dropped;
     }
 
     boolean isEmpty() {
@@ -61,12 +72,13 @@ final class ForwardLines {
     ForwardFrame take(int room, ForwardFrame echo) {
         if (bulk.isEmpty()
                 || (!small.isEmpty()
-                        && small.element().getCallId() < bulk.element().frame.getCallId())) {
-            return small.remove();
+                        && small.element().frame.getCallId()
+                                < bulk.element().frame.getCallId())) {
+            return small.remove().frame;
         }
         if (!small.isEmpty() && credit > 0) {
-            credit -= small.element().getSerializedSize();
-            return small.remove().toBuilder().setOvertakes(true).build();
+            credit -= small.element().frame.getSerializedSize();
+            return small.remove().frame.toBuilder().setOvertakes(true).build();
         }
         ForwardFrame next = takeBulk(room, echo);
         credit = Math.min(credit, 0) + next.getSerializedSize();
@@ -77,19 +89,18 @@ final class ForwardLines {
         Waiting first = bulk.remove();
         ByteString section = first.frame.getSection();
         if (section.size() <= room) {
-            bulkSenders.remove(first.sender);
-            bulkShards.remove(first.sender.shard);
+            bulkLanes.remove(first.lane);
             return first.frame;
         }
         bulk.addFirst(new Waiting(
-                first.frame.toBuilder().setSection(section.substring(room)).build(), first.sender));
+                first.frame.toBuilder().setSection(section.substring(room)).build(), first.lane, true));
         return echo.toBuilder().setFragment(section.substring(0, room)).build();
     }
 
     /** The calls that have not left whole. */
     Set<Long> calls() {
-        return Stream.concat(small.stream(), bulk.stream().map(Waiting::frame))
-                .map(ForwardFrame::getCallId)
+        return Stream.concat(small.stream(), bulk.stream())
+                .map(each -> each.frame.getCallId())
                 .collect(Collectors.toSet());
     }
 }

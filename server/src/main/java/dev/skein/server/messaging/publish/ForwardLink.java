@@ -1,7 +1,6 @@
 package dev.skein.server.messaging.publish;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -12,7 +11,9 @@ import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.PublishRetries;
+import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.locate.WatchedStream;
+import dev.skein.server.runtime.SocketBytes;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -44,6 +45,9 @@ final class ForwardLink {
     private static final int CALLS_MAX = 16_384;
 
     private static final long BYTES_MAX = 32L << 20;
+
+    /** Small sections still get in when large ones have filled the link. */
+    private static final long SMALL_RESERVE_BYTES = 1L << 20;
 
     /** What a frame counts besides its section. */
     private static final int FRAME_OVERHEAD_BYTES = 64;
@@ -100,10 +104,10 @@ final class ForwardLink {
         return channel == other;
     }
 
-    void propose(ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
+    void propose(ShardId shard, Sender sender, SectionView section, Consumer<PublishOutcome> whenDone) {
         ForwardFrame.Builder frame =
                 ForwardFrame.newBuilder().setGroup(shard.group()).setSection(section.bytes());
-        retries.send(section, isBackedUp(), whenDone, answer -> call(frame, section.producer(), answer));
+        retries.send(section, isBackedUp(), whenDone, answer -> call(frame, sender, answer));
     }
 
     private synchronized boolean isBackedUp() {
@@ -112,7 +116,7 @@ final class ForwardLink {
 
     /** Asks whether the node leads the shard: accepted without receipts, or refused with a hint. */
     void inquire(ShardId shard, Consumer<PublishOutcome> whenDone) {
-        call(ForwardFrame.newBuilder().setGroup(shard.group()), ByteString.EMPTY, whenDone);
+        call(ForwardFrame.newBuilder().setGroup(shard.group()), new Sender(), whenDone);
     }
 
     /**
@@ -127,6 +131,7 @@ final class ForwardLink {
                 return;
             }
             if (present != null && calls.isEmpty()) {
+                present.excusePages();
                 boolean unanswered = present.silenceNanos() > WARM_SILENCE_NANOS_MAX;
                 silent = unanswered ? present : null;
                 present.sayHello();
@@ -144,17 +149,18 @@ final class ForwardLink {
         broken(null);
     }
 
-    private void call(ForwardFrame.Builder frame, ByteString producer, Consumer<PublishOutcome> whenDone) {
-        Error refusal = tryCall(frame, producer, whenDone);
+    private void call(ForwardFrame.Builder frame, Sender sender, Consumer<PublishOutcome> whenDone) {
+        Error refusal = tryCall(frame, sender, whenDone);
         if (refusal != null) {
             whenDone.accept(new PublishOutcome.Refused(refusal));
         }
     }
 
     private synchronized @Nullable Error tryCall(
-            ForwardFrame.Builder frame, ByteString producer, Consumer<PublishOutcome> whenDone) {
+            ForwardFrame.Builder frame, Sender sender, Consumer<PublishOutcome> whenDone) {
         int size = frame.getSection().size() + FRAME_OVERHEAD_BYTES;
-        if (calls.size() >= CALLS_MAX || bytes + size > BYTES_MAX) {
+        long bytesMax = BYTES_MAX + (size <= ForwardLines.SMALL_BYTES_MAX ? SMALL_RESERVE_BYTES : 0);
+        if (calls.size() >= CALLS_MAX || bytes + size > bytesMax) {
             return Errors.overloaded(
                     "node " + peer + ": " + calls.size() + " forwarded requests in flight; retry later");
         }
@@ -169,7 +175,7 @@ final class ForwardLink {
         }
         calls.put(lastCall, call);
         bytes += size;
-        present.queue.add(frame.setCallId(lastCall).build(), producer, time.nanoTime());
+        present.queue.add(frame.setCallId(lastCall).build(), sender, time.nanoTime());
         present.watch();
         return null;
     }
@@ -274,11 +280,26 @@ final class ForwardLink {
         broken(silent);
     }
 
+    /** A client that reconnects in a loop would otherwise fill the link's queue. */
+    private void dropAbandoned(Stream of) {
+        List<Call> dropped;
+        synchronized (this) {
+            dropped = of.queue.dropAbandoned().stream()
+                    .map(id -> Objects.requireNonNull(calls.remove(id)))
+                    .toList();
+            bytes -= dropped.stream().mapToLong(Call::size).sum();
+        }
+        // The client's retry in a new session may be waiting for this copy.
+        dropped.forEach(call -> call.whenDone.accept(NodeProposals.refused(
+                Reason.REASON_OUTCOME_UNKNOWN, "the session ended before its publish was forwarded")));
+    }
+
     private void check(Stream watched) {
         synchronized (this) {
             if (watched != stream || calls.isEmpty()) {
                 return;
             }
+            watched.excusePages();
             if (!watched.isSilent()
                     || (watched.queue.isUploading()
                             && watched.silenceNanos() < watched.queue.uploadSilenceNanosMax())) {
@@ -298,6 +319,7 @@ final class ForwardLink {
     /** One life of the stream. */
     private final class Stream extends WatchedStream<ForwardFrame, ForwardResult> {
         private final ForwardQueue queue = new ForwardQueue(hello, this::send);
+        private long socketBytes = SocketBytes.received(channel);
 
         Stream() {
             super(loop, time);
@@ -315,7 +337,17 @@ final class ForwardLink {
 
         @Override
         protected void tick() {
+            dropAbandoned(this);
             check(this);
+        }
+
+        /** Responses share their connection with pages, and wait behind them on a slow link. */
+        void excusePages() {
+            long before = socketBytes;
+            socketBytes = SocketBytes.received(channel);
+            if (socketBytes > before && Peer.isDownloading(channel)) {
+                resetSilence();
+            }
         }
 
         void sayHello() {

@@ -1,8 +1,8 @@
 package dev.skein.server.messaging.publish;
 
-import com.google.protobuf.ByteString;
 import dev.skein.core.SendWindow;
 import dev.skein.proto.node.v1.ForwardFrame;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -63,9 +63,14 @@ final class ForwardQueue {
         return splits ? UPLOAD_SILENCE_NANOS : UPLOAD_SILENCE_NANOS + window.probedBytes() * NANOS_PER_BYTE_MAX;
     }
 
-    void add(ForwardFrame frame, ByteString producer, long nowNanos) {
-        frames.add(frame, producer);
+    void add(ForwardFrame frame, Sender sender, long nowNanos) {
+        frames.add(frame, sender);
         drain(nowNanos);
+    }
+
+    /** See {@link ForwardLines#dropAbandoned}. A stream that is only connecting has no backlog. */
+    List<Long> dropAbandoned() {
+        return open ? frames.dropAbandoned() : List.of();
     }
 
     /** The peer has answered a probe. */

@@ -74,7 +74,8 @@ public final class NodeProposals implements Proposals, AutoCloseable {
     }
 
     @Override
-    public void propose(NodeId target, ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
+    public void propose(
+            NodeId target, ShardId shard, Sender sender, SectionView section, Consumer<PublishOutcome> whenDone) {
         Error misrouted = shards.misrouted(shard, section);
         if (misrouted != null) {
             whenDone.accept(new PublishOutcome.Refused(misrouted));
@@ -96,7 +97,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
             return;
         }
         metrics.forwarded();
-        link(target, channel.get()).propose(shard, section, outcome -> {
+        link(target, channel.get()).propose(shard, sender, section, outcome -> {
             spared.heard(target, shard, outcome);
             whenDone.accept(outcome);
         });

@@ -61,6 +61,7 @@ final class PublishLane {
     private static final long FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(2 * PublishCheck.TIMEOUT_MILLIS_MAX);
 
     private final ShardId shard;
+    private final Sender sender;
     private final Proposals proposals;
     private final LeaderDirectory leaders;
     private final Loop loop;
@@ -84,12 +85,14 @@ final class PublishLane {
 
     PublishLane(
             ShardId shard,
+            Sender sender,
             Proposals proposals,
             LeaderDirectory leaders,
             Loop loop,
             TimeSource time,
             RandomGenerator random) {
         this.shard = shard;
+        this.sender = sender;
         this.proposals = proposals;
         this.leaders = leaders;
         this.loop = loop;
@@ -159,6 +162,7 @@ final class PublishLane {
         proposals.propose(
                 target,
                 shard,
+                sender,
                 each.publish.section(),
                 outcome -> loop.execute(() -> done(each, attempt, target, outcome)));
     }

@@ -30,6 +30,7 @@ public final class Publisher {
 
     // Keyed by existing shards; idle lanes go with the tick.
     private final Map<ShardId, PublishLane> lanes = new HashMap<>();
+    private final Sender sender = new Sender();
 
     private int inFlight;
     private long bytesInFlight;
@@ -89,6 +90,7 @@ public final class Publisher {
         bytesInFlight = 0;
         lanes.values().forEach(PublishLane::abandon);
         lanes.clear();
+        sender.leave();
     }
 
     private void admit(CheckedPublish publish, Consumer<PublishOutcome> reply) {
@@ -124,7 +126,7 @@ public final class Publisher {
     }
 
     private PublishLane newLane(ShardId shard) {
-        return new PublishLane(shard, parts.proposals, parts.leaders, loop, parts.time, parts.random);
+        return new PublishLane(shard, sender, parts.proposals, parts.leaders, loop, parts.time, parts.random);
     }
 
     private void startTicking() {

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 class ForwardQueueTest {
     private static final int WINDOW_BYTES = 32 << 10;
 
+    private final Sender ann = new Sender();
+    private final Sender bob = new Sender();
     private final List<ForwardFrame> sent = new ArrayList<>();
     private final ForwardQueue queue =
             new ForwardQueue(ForwardFrame.newBuilder().setRegion("eu").build(), sent::add);
@@ -25,8 +27,8 @@ class ForwardQueueTest {
         ForwardFrame small = frame(2, 10);
         queue.open(true, 0);
 
-        queue.add(large, ByteString.EMPTY, 0);
-        queue.add(small, ByteString.EMPTY, 0);
+        queue.add(large, ann, 0);
+        queue.add(small, ann, 0);
         assertTrue(sent.stream().mapToInt(frame -> frame.getFragment().size()).sum() <= WINDOW_BYTES);
 
         ByteString joined = ByteString.EMPTY;
@@ -47,7 +49,7 @@ class ForwardQueueTest {
 
     @Test
     void aPeerOfAnEarlierReleaseGetsWholeSections() {
-        queue.add(frame(1, 250_000), ByteString.EMPTY, 0);
+        queue.add(frame(1, 250_000), ann, 0);
         assertEquals(List.of(), sent);
 
         queue.open(false, 0);
@@ -59,42 +61,52 @@ class ForwardQueueTest {
     @Test
     void aCallThatHasLeftOnlyInPartCannotHaveBeenProposed() {
         queue.open(true, 0);
-        queue.add(frame(1, 10), ByteString.EMPTY, 0);
-        queue.add(frame(2, 250_000), ByteString.EMPTY, 0);
+        queue.add(frame(1, 10), ann, 0);
+        queue.add(frame(2, 250_000), ann, 0);
 
         assertEquals(Set.of(2L), queue.close());
     }
 
     @Test
     void smallSectionsOvertakeOnlyThoseOfOtherPublishers() {
-        ByteString ann = ByteString.copyFromUtf8("ann");
-        ByteString bob = ByteString.copyFromUtf8("bob");
         queue.open(true, 0);
         queue.add(frame(1, 250_000), ann, 0);
         queue.add(frame(2, 10), ann, 0);
-        queue.add(frame(3, 0), ByteString.EMPTY, 0);
-        queue.add(frame(4, 10), bob, 0);
-        queue.add(frame(5, 10), ByteString.EMPTY, 0);
-        queue.add(frame(6, 10), bob, 0);
-        queue.add(frame(7, 10).toBuilder().setGroup("default/1").build(), ann, 0);
+        queue.add(frame(3, 10), bob, 0);
+        queue.add(frame(4, 10).toBuilder().setGroup("default/1").build(), ann, 0);
 
         queue.acknowledge(TimeUnit.MILLISECONDS.toNanos(100));
 
         assertEquals(
-                List.of(3L, 4L, 7L),
+                List.of(3L, 4L),
                 sent.stream()
                         .filter(ForwardFrame::getOvertakes)
                         .map(ForwardFrame::getCallId)
                         .toList());
-        assertEquals(Set.of(1L, 2L, 5L, 6L), queue.close());
+        assertEquals(Set.of(1L, 2L), queue.close());
+    }
+
+    @Test
+    void theFramesOfASenderWhoHasLeftAreDroppedUnlessTheyHaveBegun() {
+        queue.open(true, 0);
+        queue.add(frame(1, 250_000), ann, 0);
+        queue.add(frame(2, 250_000), ann, 0);
+        queue.add(frame(3, 250_000), bob, 0);
+        queue.add(frame(4, 10).toBuilder().setGroup("default/1").build(), ann, 0);
+        assertEquals(List.of(), queue.dropAbandoned());
+
+        ann.leave();
+
+        assertEquals(Set.of(2L, 4L), Set.copyOf(queue.dropAbandoned()));
+        assertEquals(Set.of(1L, 3L), queue.close());
     }
 
     @Test
     void smallSectionsLeaveHalfOfTheLinkToALargeOne() {
         ForwardLines lines = new ForwardLines();
-        lines.add(frame(1, 100_000), ByteString.copyFromUtf8("ann"));
+        lines.add(frame(1, 100_000), ann);
         for (int call = 2; call < 1_000; call++) {
-            lines.add(frame(call, 1_000), ByteString.copyFromUtf8("bob"));
+            lines.add(frame(call, 1_000), bob);
         }
 
         int overtakers = 0;

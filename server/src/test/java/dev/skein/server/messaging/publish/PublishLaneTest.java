@@ -59,7 +59,7 @@ class PublishLaneTest {
     private PublishLane lane(List<LoopbackShard> shards, Proposals proposals) {
         LoopbackReplication replication = new LoopbackReplication(SELF, shards);
         LeaderDirectory leaders = new LeaderDirectory(SELF, replication, gossip, new ShardMap(), loop);
-        return new PublishLane(SHARD, proposals, leaders, loop, loop, new Random(1));
+        return new PublishLane(SHARD, new Sender(), proposals, leaders, loop, loop, new Random(1));
     }
 
     @Test
@@ -510,7 +510,8 @@ class PublishLaneTest {
         private int inquiries;
 
         @Override
-        public void propose(NodeId target, ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
+        public void propose(
+                NodeId target, ShardId shard, Sender sender, SectionView section, Consumer<PublishOutcome> whenDone) {
             sent.add(section.firstSequence() + "@" + target);
             pending.put(section.firstSequence(), whenDone);
         }
@@ -555,7 +556,8 @@ class PublishLaneTest {
         }
 
         @Override
-        public void propose(NodeId target, ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
+        public void propose(
+                NodeId target, ShardId shard, Sender sender, SectionView section, Consumer<PublishOutcome> whenDone) {
             PublishOutcome outcome = decide(section.firstSequence());
             loop.schedule(commitMillis, () -> whenDone.accept(outcome));
         }
