@@ -75,6 +75,22 @@ class PublishDeskTest extends PublishDeskScenario {
     }
 
     @Test
+    void resendsLargeSectionsUnchanged() {
+        start();
+        for (int i = 0; i < 2; i++) {
+            publish("room", "m".repeat(10_000), 1, TIMEOUT_BRIEF);
+            endTurn();
+        }
+        List<Publish> first = link.takePublishes();
+        assertEquals(2, first.size());
+
+        desk.detached();
+        attach();
+
+        assertEquals(sequences(first), sequences(link.takePublishes()));
+    }
+
+    @Test
     void keepsNoMoreSequencesOpenThanTheServerRemembers() {
         start();
         publishTogether(Collections.nCopies(9, 1_000).stream().mapToInt(i -> i).toArray());
