@@ -45,7 +45,9 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
                 .keepAliveTime(KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .disableRetry();
-        transport.protect(builder);
-        return SocketBytes.counted(builder, counting -> ReconnectingChannel.build(counting, loops.peers()));
+        return SocketBytes.counted(sockets -> {
+            transport.protect(builder, sockets);
+            return ReconnectingChannel.build(builder, loops.peers());
+        });
     }
 }

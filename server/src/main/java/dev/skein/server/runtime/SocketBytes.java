@@ -3,12 +3,13 @@ package dev.skein.server.runtime;
 import com.google.common.collect.MapMaker;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Counts what the sockets of a channel receive. gRPC reports nothing of a cancelled call's response. Thread-safe. */
 public final class SocketBytes {
@@ -17,11 +18,10 @@ public final class SocketBytes {
 
     private SocketBytes() {}
 
-    /** Builds a channel whose bytes are counted. The builder must have NIO event loops. */
-    public static ManagedChannel counted(
-            NettyChannelBuilder builder, Function<NettyChannelBuilder, ManagedChannel> build) {
+    /** Builds a channel from NIO sockets whose bytes are counted. */
+    public static ManagedChannel counted(Function<Supplier<SocketChannel>, ManagedChannel> build) {
         AtomicLong received = new AtomicLong();
-        ManagedChannel channel = build.apply(builder.channelFactory(() -> new CountingSocket(received)));
+        ManagedChannel channel = build.apply(() -> new CountingSocket(received));
         RECEIVED.put(channel, received);
         return channel;
     }

@@ -62,9 +62,11 @@ class DownloadIT {
                 .build()
                 .start();
         wire = new WireProxy(new InetSocketAddress(loopback, server.getPort()), 200_000);
-        channel = SocketBytes.counted(
-                NettyChannelBuilder.forTarget(wire.address()).usePlaintext().eventLoopGroup(loops),
-                NettyChannelBuilder::build);
+        channel = SocketBytes.counted(sockets -> NettyChannelBuilder.forTarget(wire.address())
+                .usePlaintext()
+                .eventLoopGroup(loops)
+                .channelFactory(sockets::get)
+                .build());
         // Connecting must not count against the timeout.
         NodeServiceGrpc.newBlockingStub(channel).readChannel(request("empty"));
     }

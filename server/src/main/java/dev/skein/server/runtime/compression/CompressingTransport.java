@@ -10,10 +10,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,8 +71,13 @@ public final class CompressingTransport implements NodeTransport {
 
     @Override
     public void protect(NettyChannelBuilder connection) {
+        protect(connection, NioSocketChannel::new);
+    }
+
+    @Override
+    public void protect(NettyChannelBuilder connection, Supplier<SocketChannel> sockets) {
         transport.protect(connection);
-        connection.channelFactory(() -> prepare(new NioSocketChannel(), true));
+        connection.channelFactory(() -> prepare(sockets.get(), true));
         connection.compressorRegistry(SecretMarker.encodings()).intercept(new SecretMarker());
     }
 
