@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that may wait for the disk. Users take {@link ReadTurns turns}, and one user occupies at most half of the
+ * The threads that may wait for the disk. Users take {@link FairQueue turns}, and one user occupies at most half of the
  * threads. When the queue is full, the user with the most reads gets OVERLOADED. Thread-safe.
  */
 public final class ReaderPool implements AutoCloseable {
@@ -36,7 +36,7 @@ public final class ReaderPool implements AutoCloseable {
     private final Meter reads = new Meter();
 
     // Guarded by the monitor.
-    private final ReadTurns<Job<?>> turns;
+    private final FairQueue<Job<?>> turns;
     private int idleThreads;
 
     public ReaderPool(int threads, TimeSource time) {
@@ -56,7 +56,7 @@ public final class ReaderPool implements AutoCloseable {
         this.executor = executor;
         this.close = close;
         this.time = time;
-        turns = new ReadTurns<>(QUEUE_MAX, Math.max(1, threads / 2));
+        turns = new FairQueue<>(QUEUE_MAX, Math.max(1, threads / 2));
         idleThreads = threads;
     }
 

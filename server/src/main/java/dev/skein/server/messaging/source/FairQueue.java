@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A bounded round-robin queue of reads. Each user gets one turn in a round, and services together get every second
  * turn. Not thread-safe.
  */
-final class ReadTurns<T> {
+final class FairQueue<T> {
     private final int queuedMax;
     private final int runningPerUserMax;
     private final Line<T> services = new Line<>();
@@ -31,7 +31,7 @@ final class ReadTurns<T> {
         int running;
     }
 
-    ReadTurns(int queuedMax, int runningPerUserMax) {
+    FairQueue(int queuedMax, int runningPerUserMax) {
         this.queuedMax = queuedMax;
         this.runningPerUserMax = runningPerUserMax;
     }
