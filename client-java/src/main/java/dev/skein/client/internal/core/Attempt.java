@@ -48,6 +48,7 @@ final class Attempt {
     /** Whether the publish may go along, with this sequence. */
     boolean takes(PendingPublish next, long sequence, SectionSize size) {
         return !next.alone
+                && !next.beginsSection
                 && !publishes.get(0).alone
                 && !publishes.get(publishes.size() - 1).endsSection
                 && sequence == firstSequence + messages
@@ -63,8 +64,9 @@ final class Attempt {
         publish.attempts++;
     }
 
-    /** It is complete. A large one ends at the same place when it is sent again, so that it crosses a slow link once. */
+    /** It is complete. A large one keeps its borders when it is sent again, so that it crosses a slow link once. */
     void seal() {
+        publishes.get(0).beginsSection |= bytes >= LARGE_BYTES_MIN;
         publishes.get(publishes.size() - 1).endsSection |= bytes >= LARGE_BYTES_MIN;
     }
 

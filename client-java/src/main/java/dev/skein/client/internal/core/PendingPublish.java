@@ -30,6 +30,9 @@ public final class PendingPublish {
     /** It has to go in a section of its own: it asks for more than to be taken, or its neighbours must not share its answer. */
     boolean alone;
 
+    /** It was the first of a large section. */
+    boolean beginsSection;
+
     /** It was the last of a large section. */
     boolean endsSection;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.PublishOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.proto.client.v1.Publish;
@@ -77,12 +78,12 @@ class PublishDeskTest extends PublishDeskScenario {
     @Test
     void resendsLargeSectionsUnchanged() {
         start();
-        for (int i = 0; i < 2; i++) {
-            publish("room", "m".repeat(10_000), 1, TIMEOUT_BRIEF);
-            endTurn();
+        for (int bytes : List.of(1, 10_000, 1, 10_000)) {
+            publish("room", "m".repeat(bytes), 1, PublishOptions.defaults());
+            clock.advance(Duration.ofNanos(Gathering.NANOS_MAX));
         }
         List<Publish> first = link.takePublishes();
-        assertEquals(2, first.size());
+        assertEquals(4, first.size());
 
         desk.detached();
         attach();
