@@ -83,16 +83,6 @@ final class Download {
         return response;
     }
 
-    static boolean isArriving(Channel channel) {
-        Connection connection = CONNECTIONS.get(channel);
-        if (connection == null) {
-            return false;
-        }
-        synchronized (connection) {
-            return connection.arriving > 0;
-        }
-    }
-
     private void abandon(ClientCall<?, ?> call) {
         synchronized (connection) {
             connection.abandoned++;

@@ -41,11 +41,6 @@ public record Peer(NodeId node, ManagedChannel channel, Duration timeout, Reques
         return unlessRefused(Download.of(this, method, request), refusal);
     }
 
-    /** Whether the response of a {@link #download} is arriving on a channel. */
-    public static boolean isDownloading(Channel channel) {
-        return Download.isArriving(channel);
-    }
-
     private static <R> CompletableFuture<R> unlessRefused(CompletableFuture<R> call, Function<R, Error> refusal) {
         return call.thenApply(response -> {
             Error error = refusal.apply(response);

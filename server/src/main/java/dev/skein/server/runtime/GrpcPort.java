@@ -72,7 +72,9 @@ public final class GrpcPort implements AutoCloseable {
             EventLoops loops,
             Consumer<NettyServerBuilder> protection) {
         String option = node.peerListen().equals(node.self().peer()) ? "node.peer" : "node.listen.peer";
-        Consumer<NettyServerBuilder> progress = builder -> builder.addStreamTracerFactory(RequestBytes.FACTORY);
+        // On a slow link, the ping waits behind a page.
+        Consumer<NettyServerBuilder> progress =
+                builder -> builder.addStreamTracerFactory(RequestBytes.FACTORY).keepAliveTimeout(2, TimeUnit.MINUTES);
         return open(option, node.peerListen(), services, loops, loops.peers(), protection.andThen(progress));
     }
 

@@ -4,6 +4,7 @@ import dev.skein.core.testing.Pipe;
 import dev.skein.core.testing.VirtualTime;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -110,6 +111,11 @@ final class SimulatedNetwork {
                 time.afterMillis(DEADLINE_MILLIS, () -> stream.cancel("deadline", null));
             }
             return stream;
+        }
+
+        @Override
+        public ConnectivityState getState(boolean requestConnection) {
+            return ConnectivityState.READY;
         }
 
         @Override

@@ -45,12 +45,12 @@ final class ForwardLines {
         }
     }
 
-    /** Drops the frames of senders that have left, and returns their calls. */
-    List<Long> dropAbandoned() {
+    /** Drops the frames of senders that have given up, and returns their calls. */
+    List<Long> dropAbandoned(long nowNanos) {
         List<Long> dropped = new ArrayList<>();
         Set<Sender> left = Stream.concat(small.stream(), bulk.stream())
                 .map(each -> each.lane.sender)
-                .filter(Sender::hasLeft)
+                .filter(sender -> sender.hasGivenUp(nowNanos))
                 .collect(Collectors.toSet());
         if (!left.isEmpty()) {
             Predicate<Waiting> abandoned = each -> !each.begun && left.contains(each.lane.sender);

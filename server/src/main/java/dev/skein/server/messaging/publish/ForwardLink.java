@@ -11,9 +11,7 @@ import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.PublishRetries;
-import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.locate.WatchedStream;
-import dev.skein.server.runtime.SocketBytes;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -131,7 +129,6 @@ final class ForwardLink {
                 return;
             }
             if (present != null && calls.isEmpty()) {
-                present.excusePages();
                 boolean unanswered = present.silenceNanos() > WARM_SILENCE_NANOS_MAX;
                 silent = unanswered ? present : null;
                 present.sayHello();
@@ -280,18 +277,18 @@ final class ForwardLink {
         broken(silent);
     }
 
-    /** A client that reconnects in a loop would otherwise fill the link's queue. */
+    /** Clients that reconnect or retry in a loop would otherwise fill the link's queue. */
     private void dropAbandoned(Stream of) {
         List<Call> dropped;
         synchronized (this) {
-            dropped = of.queue.dropAbandoned().stream()
+            dropped = of.queue.dropAbandoned(time.nanoTime()).stream()
                     .map(id -> Objects.requireNonNull(calls.remove(id)))
                     .toList();
             bytes -= dropped.stream().mapToLong(Call::size).sum();
         }
         // The client's retry in a new session may be waiting for this copy.
         dropped.forEach(call -> call.whenDone.accept(NodeProposals.refused(
-                Reason.REASON_OUTCOME_UNKNOWN, "the session ended before its publish was forwarded")));
+                Reason.REASON_OUTCOME_UNKNOWN, "the link to the leader was too busy to forward it in time")));
     }
 
     private void check(Stream watched) {
@@ -299,7 +296,6 @@ final class ForwardLink {
             if (watched != stream || calls.isEmpty()) {
                 return;
             }
-            watched.excusePages();
             if (!watched.isSilent()
                     || (watched.queue.isUploading()
                             && watched.silenceNanos() < watched.queue.uploadSilenceNanosMax())) {
@@ -319,7 +315,6 @@ final class ForwardLink {
     /** One life of the stream. */
     private final class Stream extends WatchedStream<ForwardFrame, ForwardResult> {
         private final ForwardQueue queue = new ForwardQueue(hello, this::send);
-        private long socketBytes = SocketBytes.received(channel);
 
         Stream() {
             super(loop, time);
@@ -339,15 +334,6 @@ final class ForwardLink {
         protected void tick() {
             dropAbandoned(this);
             check(this);
-        }
-
-        /** Responses share their connection with pages, and wait behind them on a slow link. */
-        void excusePages() {
-            long before = socketBytes;
-            socketBytes = SocketBytes.received(channel);
-            if (socketBytes > before && Peer.isDownloading(channel)) {
-                resetSilence();
-            }
         }
 
         void sayHello() {

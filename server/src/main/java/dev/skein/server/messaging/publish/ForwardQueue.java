@@ -69,8 +69,8 @@ final class ForwardQueue {
     }
 
     /** See {@link ForwardLines#dropAbandoned}. A stream that is only connecting has no backlog. */
-    List<Long> dropAbandoned() {
-        return open ? frames.dropAbandoned() : List.of();
+    List<Long> dropAbandoned(long nowNanos) {
+        return open ? frames.dropAbandoned(nowNanos) : List.of();
     }
 
     /** The peer has answered a probe. */

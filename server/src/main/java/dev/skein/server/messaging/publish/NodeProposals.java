@@ -37,7 +37,11 @@ public final class NodeProposals implements Proposals, AutoCloseable {
     private final Replication replication;
     private final ShardMap shards;
     private final LeaderDirectory leaders;
+    private final PeerChannels others;
+
+    /** Connections of its own, so that receipts do not wait behind pages. */
     private final PeerChannels channels;
+
     private final Loop loop;
     private final TimeSource time;
     private final PublishMetrics metrics;
@@ -65,7 +69,8 @@ public final class NodeProposals implements Proposals, AutoCloseable {
         this.replication = replication;
         this.shards = shards;
         this.leaders = leaders;
-        this.channels = channels;
+        this.others = channels;
+        this.channels = channels.separate();
         this.loop = loop;
         this.time = time;
         this.metrics = metrics;
@@ -132,6 +137,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
     public void close() {
         closed = true;
         links.values().forEach(ForwardLink::close);
+        channels.close();
     }
 
     /** Any node may lead after a failover, so a stream to each is kept. */
@@ -139,10 +145,15 @@ public final class NodeProposals implements Proposals, AutoCloseable {
         loop.schedule(WARM_MILLIS, () -> {
             if (!closed) {
                 warmLater();
-                shards.members().stream().filter(node -> !node.equals(self)).forEach(node -> channels.to(node)
-                        .ifPresent(channel -> link(node, channel).keepWarm()));
+                shards.members().stream().filter(node -> !node.equals(self)).forEach(this::keepWarm);
             }
         });
+    }
+
+    private void keepWarm(NodeId node) {
+        channels.to(node).ifPresent(channel -> link(node, channel).keepWarm());
+        // Reads go to the new leader too.
+        others.to(node).ifPresent(channel -> channel.getState(true));
     }
 
     private void proposeHere(ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {

@@ -105,6 +105,10 @@ final class PublishLane {
             expireDueNanos = publish.deadlineNanos;
         }
         pending.add(publish);
+        sender.awaits(
+                publish.acceptedNanos,
+                publish.deadlineNanos,
+                !publish.publish.section().producer().isEmpty());
         if (paused || overtaker != null) {
             return;
         }

@@ -31,6 +31,11 @@ public final class PeerChannels implements AutoCloseable {
         this.factory = factory;
     }
 
+    /** Further connections to the same nodes. The caller closes them. */
+    public PeerChannels separate() {
+        return new PeerChannels(addresses, factory);
+    }
+
     /** The channel to a node; empty when nobody knows where it is, and after the end. */
     public Optional<ManagedChannel> to(NodeId node) {
         return addresses.apply(node).flatMap(address -> channel(node, address));

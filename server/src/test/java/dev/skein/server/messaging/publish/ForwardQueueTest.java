@@ -93,12 +93,28 @@ class ForwardQueueTest {
         queue.add(frame(2, 250_000), ann, 0);
         queue.add(frame(3, 250_000), bob, 0);
         queue.add(frame(4, 10).toBuilder().setGroup("default/1").build(), ann, 0);
-        assertEquals(List.of(), queue.dropAbandoned());
+        assertEquals(List.of(), queue.dropAbandoned(0));
 
         ann.leave();
 
-        assertEquals(Set.of(2L, 4L), Set.copyOf(queue.dropAbandoned()));
+        assertEquals(Set.of(2L, 4L), Set.copyOf(queue.dropAbandoned(0)));
         assertEquals(Set.of(1L, 3L), queue.close());
+    }
+
+    @Test
+    void onlyAProducersFramesOutlastTheirDeadline() {
+        long second = TimeUnit.SECONDS.toNanos(1);
+        ann.awaits(0, 5 * second, true);
+        bob.awaits(0, 5 * second, false);
+        queue.open(true, 0);
+        queue.add(frame(1, 250_000), ann, 0);
+        queue.add(frame(2, 250_000), ann, 0);
+        queue.add(frame(3, 250_000), bob, 0);
+
+        assertEquals(List.of(), queue.dropAbandoned(3 * second));
+        assertEquals(List.of(3L), queue.dropAbandoned(4 * second));
+        assertEquals(List.of(), queue.dropAbandoned(6 * second));
+        assertEquals(List.of(2L), queue.dropAbandoned(8 * second));
     }
 
     @Test
