@@ -2,6 +2,7 @@ package dev.skein.replication;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.wire.SectionView;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Lets a producer's retry of a section wait for the copy that is still being forwarded or replicated. On a slow link, a
+ * Lets the retry of a section wait for the copy that is still being forwarded or replicated. On a slow link, a
  * large copy or the queue ahead of a small one takes longer than an attempt's timeout, so no attempt would get a
  * receipt, and each would lengthen the queue. Thread-safe. The owner's limits on what is in flight bound the table.
  */
@@ -22,7 +23,7 @@ public final class PublishRetries {
     /** Reached: further retries are sent. */
     private static final int WAITING_MAX = 64;
 
-    private record Key(ByteString producer, long firstSequence) {}
+    private record Key(ByteString identity, long firstSequence) {}
 
     private record Copy(ByteString section, List<Consumer<PublishOutcome>> waiting) {}
 
@@ -37,14 +38,27 @@ public final class PublishRetries {
             boolean queued,
             Consumer<PublishOutcome> whenDone,
             Consumer<Consumer<PublishOutcome>> forward) {
-        if ((section.size() < BYTES_MIN && !queued) || section.producer().isEmpty()) {
+        ByteString identity = section.size() < BYTES_MIN && !queued ? ByteString.EMPTY : identity(section);
+        if (identity.isEmpty()) {
             forward.accept(whenDone);
             return;
         }
-        Key key = new Key(section.producer(), section.firstSequence());
+        Key key = new Key(identity, section.firstSequence());
         Copy own = new Copy(section.bytes(), new ArrayList<>(List.of(whenDone)));
         if (!joinsEarlier(key, own)) {
             forward.accept(outcome -> tell(finish(key, own), outcome));
+        }
+    }
+
+    /** Its producer, or the id of its only message. Empty if a second copy might be stored too. */
+    private static ByteString identity(SectionView section) {
+        if (!section.producer().isEmpty() || section.messages() != 1 || section.ephemeral()) {
+            return section.producer();
+        }
+        try {
+            return MessageBody.parseFrom(section.message(0)).getMessageIdBytes();
+        } catch (InvalidProtocolBufferException malformed) {
+            return ByteString.EMPTY;
         }
     }
 

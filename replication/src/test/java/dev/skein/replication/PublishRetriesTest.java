@@ -19,6 +19,7 @@ class PublishRetriesTest {
     private final List<Consumer<PublishOutcome>> forwarded = new ArrayList<>();
     private final List<PublishOutcome> outcomes = new ArrayList<>();
     private long confirmed;
+    private String messageId = "";
 
     @Test
     void aRetryGetsTheOutcomeOfTheCopyThatIsOnItsWay() throws Exception {
@@ -51,6 +52,17 @@ class PublishRetriesTest {
     }
 
     @Test
+    void aMessageIdIdentifiesARetryWithoutAProducer() throws Exception {
+        messageId = "first";
+        send("", "a");
+        send("", "a");
+        messageId = "second";
+        send("", "a");
+
+        assertEquals(2, forwarded.size());
+    }
+
+    @Test
     void otherContentAndSectionsWithoutAProducerAreNoRetries() throws Exception {
         send("producer", "a");
         send("producer", "b");
@@ -77,6 +89,7 @@ class PublishRetriesTest {
         section.addChannelsBuilder()
                 .setChannel("default:room")
                 .addMessagesBuilder()
+                .setMessageId(messageId)
                 .setPayload(ByteString.copyFromUtf8(letter.repeat(bytes)));
         forwards.send(SectionView.of(section.build().toByteString()), queued, outcomes::add, forwarded::add);
     }
