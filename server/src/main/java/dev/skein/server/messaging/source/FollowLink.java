@@ -16,7 +16,9 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
 import dev.skein.server.peer.locate.WatchedStream;
+import dev.skein.server.runtime.SocketBytes;
 import dev.skein.server.runtime.loop.Loop;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,6 +45,7 @@ final class FollowLink {
     private final Map<Long, CompletableFuture<Void>> flushes = new HashMap<>();
     private @Nullable Stream stream;
     private long lastId;
+    private long socketBytes;
 
     FollowLink(ManagedChannel channel, Loop loop, TimeSource time) {
         this.channel = channel;
@@ -169,12 +172,20 @@ final class FollowLink {
     }
 
     private void check(Stream watched) {
+        boolean dead;
         synchronized (this) {
+            long before = socketBytes;
+            socketBytes = SocketBytes.received(channel);
             if (watched == stream && !follows.isEmpty() && !watched.isSilent()) {
                 watched.send(FollowRequest.newBuilder().setFollowId(ECHO).build());
                 watched.watch();
                 return;
             }
+            dead = watched == stream && !follows.isEmpty() && socketBytes == before;
+        }
+        if (dead && channel.getState(false) == ConnectivityState.READY) {
+            // The next stream gets a new connection, several seconds before the keepalive would notice.
+            channel.enterIdle();
         }
         broken(watched);
     }
