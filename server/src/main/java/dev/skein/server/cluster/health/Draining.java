@@ -104,7 +104,8 @@ public final class Draining implements Consumer<Boolean> {
         if (changed) {
             log.warn(
                     now
-                            ? "this node reaches no majority and no leader reliably: advising sessions to move; check the network"
+                            ? "this node reaches no majority and no leader reliably: advising sessions to move;"
+                                    + " check the network"
                             : "this node reaches a majority or a leader again");
             readiness.set(whyNotReady());
         }

@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Notices that this node's own links are too unreliable to keep its replicas current, although they never fail for
- * long. Both signs are needed: replicas also lag after a restart, and a link may stall without harm. Used by one thread.
+ * long. Both signs are needed: replicas also lag after a restart, and a link may stall without harm.
+ * Used by one thread.
  */
 final class LossyLinkDetector {
     /** For how long an interruption of a link counts. */

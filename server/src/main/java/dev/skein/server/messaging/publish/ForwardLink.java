@@ -84,6 +84,9 @@ final class ForwardLink {
 
     private int connectionsInVain;
 
+    /** Open streams that were given up since the last quick response. Each doubles the timeout of the next. */
+    private int silentStreams;
+
     private boolean closed;
 
     ForwardLink(NodeId peer, String ownRegion, ManagedChannel channel, Loop loop, TimeSource time) {
@@ -166,7 +169,7 @@ final class ForwardLink {
                     Reason.REASON_NO_LEADER, "node: " + peer + " (expected: a reachable node that accepts publishes)");
         }
         Stream present = Objects.requireNonNull(stream);
-        Call call = new Call(++lastCall, size, whenDone);
+        Call call = new Call(++lastCall, size, time.nanoTime(), whenDone);
         if (calls.isEmpty()) {
             present.resetSilence();
         }
@@ -210,6 +213,9 @@ final class ForwardLink {
             }
             call = calls.remove(result.getCallId());
             bytes -= call == null ? 0 : call.size;
+            if (call != null && time.nanoTime() - call.startNanos < WatchedStream.SILENCE_NANOS_MAX / 2) {
+                silentStreams = 0;
+            }
         }
         if (call != null) {
             call.whenDone.accept(
@@ -269,12 +275,32 @@ final class ForwardLink {
             if (dead) {
                 connectionsInVain += silent.queue.isOpen() ? 0 : 1;
                 connectingNanos = now;
+                silentStreams = Math.min(PATIENCE_DOUBLINGS_MAX, silentStreams + (silent.queue.isOpen() ? 1 : 0));
             }
         }
         if (dead) {
             channel.enterIdle();
+            broken(silent);
+        } else {
+            refuseWaiting(silent);
         }
-        broken(silent);
+    }
+
+    /** The stream stays, because its hello may only be waiting in a long queue. */
+    private void refuseWaiting(Stream opening) {
+        List<Call> waiting;
+        synchronized (this) {
+            if (opening != stream || opening.queue.isOpen()) {
+                opening.watch();
+                return;
+            }
+            opening.queue.close();
+            waiting = List.copyOf(calls.values());
+            calls.clear();
+            bytes = 0;
+        }
+        waiting.forEach(call -> call.whenDone.accept(
+                NodeProposals.refused(Reason.REASON_NO_LEADER, "node " + peer + " has not responded yet")));
     }
 
     /** Clients that reconnect or retry in a loop would otherwise fill the link's queue. */
@@ -296,7 +322,8 @@ final class ForwardLink {
             if (watched != stream || calls.isEmpty()) {
                 return;
             }
-            if (!watched.isSilent()
+            int doublings = watched.queue.isOpen() ? silentStreams : 0;
+            if (watched.silenceNanos() <= WatchedStream.SILENCE_NANOS_MAX << doublings
                     || (watched.queue.isUploading()
                             && watched.silenceNanos() < watched.queue.uploadSilenceNanosMax())) {
                 if (watched.queue.isOpen()) {
@@ -310,7 +337,7 @@ final class ForwardLink {
     }
 
     /** An unanswered frame. */
-    private record Call(long id, int size, Consumer<PublishOutcome> whenDone) {}
+    private record Call(long id, int size, long startNanos, Consumer<PublishOutcome> whenDone) {}
 
     /** One life of the stream. */
     private final class Stream extends WatchedStream<ForwardFrame, ForwardResult> {
