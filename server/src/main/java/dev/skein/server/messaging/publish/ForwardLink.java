@@ -59,6 +59,9 @@ final class ForwardLink {
     /** Connections of which nothing was heard until the next one may take as long as possible. */
     private static final int PATIENCE_DOUBLINGS_MAX = 3;
 
+    /** After so long without a slow response, the timeout is the usual one again. */
+    private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private static final long HELLO_CALL = 0;
 
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
@@ -84,8 +87,10 @@ final class ForwardLink {
 
     private int connectionsInVain;
 
-    /** Open streams that were given up since the last quick response. Each doubles the timeout of the next. */
+    /** Open streams that were given up recently. Each doubles the timeout of the next. */
     private int silentStreams;
+
+    private long slowNanos;
 
     private boolean closed;
 
@@ -213,8 +218,8 @@ final class ForwardLink {
             }
             call = calls.remove(result.getCallId());
             bytes -= call == null ? 0 : call.size;
-            if (call != null && time.nanoTime() - call.startNanos < WatchedStream.SILENCE_NANOS_MAX / 2) {
-                silentStreams = 0;
+            if (call != null && silentStreams > 0) {
+                answeredAfterSilence(call);
             }
         }
         if (call != null) {
@@ -222,6 +227,16 @@ final class ForwardLink {
                     result.hasError()
                             ? new PublishOutcome.Refused(result.getError())
                             : new PublishOutcome.Accepted(result.getRunsList()));
+        }
+    }
+
+    /** A queue that pages fill runs empty now and then, so one quick response proves little. */
+    private void answeredAfterSilence(Call call) {
+        long now = time.nanoTime();
+        if (now - call.startNanos >= WatchedStream.SILENCE_NANOS_MAX / 2) {
+            slowNanos = now;
+        } else if (now - slowNanos >= RECOVERY_NANOS) {
+            silentStreams = 0;
         }
     }
 
@@ -275,6 +290,7 @@ final class ForwardLink {
             if (dead) {
                 connectionsInVain += silent.queue.isOpen() ? 0 : 1;
                 connectingNanos = now;
+                slowNanos = now;
                 silentStreams = Math.min(PATIENCE_DOUBLINGS_MAX, silentStreams + (silent.queue.isOpen() ? 1 : 0));
             }
         }
