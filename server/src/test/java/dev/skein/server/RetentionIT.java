@@ -76,6 +76,14 @@ class RetentionIT {
             eventually(
                     "the floor has risen",
                     () -> client.ask("history", INBOX).at("/history/offset").asLong() == 20);
+            try (EdgeClient late = client()) {
+                String belowTheFloor = "{\"channel\":\"inbox\",\"recover\":true,\"offset\":5}";
+                assertEquals(
+                        20,
+                        late.ask("subscribe", belowTheFloor)
+                                .at("/subscribe/offset")
+                                .asLong());
+            }
             alter(Retention.newBuilder());
             publish(client, "inbox");
 

@@ -222,7 +222,10 @@ public final class Subscription {
         epoch = point.epoch();
         next = point.nextSerial();
         caughtUpAt = point.lastSerial();
-        storeThrough = Math.min(tail.ring().outdatedThrough(), point.lastSerial());
+        // The last serial of a forgotten channel rises without a message, so the ring may never reach it.
+        storeThrough = tail.ring().endsBefore(next)
+                ? point.lastSerial()
+                : Math.min(tail.ring().outdatedThrough(), point.lastSerial());
         if (point.ancestor() == 0) {
             outlet.started(this, epoch, next - 1, point.lastSerial());
         } else {

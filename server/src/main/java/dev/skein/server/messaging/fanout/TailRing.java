@@ -196,6 +196,11 @@ final class TailRing {
         return new Slice(false, epoch, taken);
     }
 
+    /** Whether it has started, and has not reached this serial. */
+    synchronized boolean endsBefore(long serial) {
+        return started && lastSerial < serial;
+    }
+
     /** The slot after the newest entry. */
     synchronized long endSlot() {
         return firstSlot + entries.size();
