@@ -35,7 +35,10 @@ public final class EdgeLimits {
     /** For so long; answers to pings come later, and never wait. */
     public static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /** Bytes of commands that wait: for their turn, for the connect's answer, or for earlier publishes to the same channel. Reached: 3013; error 111. */
+    /**
+     * Bytes of commands that wait for their turn, for the connect's response, or for earlier publishes to the same
+     * channel. Reached: they run at once; 3013; error 111.
+     */
     public static final int WAITING_BYTES_MAX = 256 << 10;
 
     /** Unanswered reads among them, each of which may be a long answer. Reached: error 111. */

@@ -62,6 +62,7 @@ public final class EdgeSession implements Live {
     private final String secret;
 
     private final StartPace starts;
+    private final FirstFrames frames;
 
     private State state = State.OPENING;
 
@@ -69,12 +70,6 @@ public final class EdgeSession implements Live {
     private final Queue<Command> early = new ArrayDeque<>();
 
     private int earlyBytes;
-
-    /** So many of the next frames wait for their turn, and with them all that come meanwhile. */
-    private int framesInTurn = EdgeLimits.FRAMES_IN_TURN;
-
-    private int framesWaiting;
-    private int waitingBytes;
 
     private long connectingNanos;
     private long readyNanos;
@@ -171,6 +166,7 @@ public final class EdgeSession implements Live {
         this.openedNanos = parts.time().nanoTime();
         this.readyNanos = openedNanos;
         this.starts = new StartPace(parts.subscriptionsMax(), openedNanos);
+        this.frames = new FirstFrames(loop, parts.time(), waitingMax(), this::take);
     }
 
     String secret() {
@@ -207,26 +203,10 @@ public final class EdgeSession implements Live {
 
     // ---- what the connection says
 
-    /** A frame has come. The first ones cost more than all that follow, and after an outage they are those of thousands. */
+    /** A frame has come. */
     public void received(byte[] frame) {
         heard();
-        boolean isNew = framesInTurn > 0 && parts.time().nanoTime() - openedNanos < EdgeLimits.NEW_NANOS;
-        if (!isNew && framesWaiting == 0) {
-            take(frame);
-            return;
-        }
-        framesInTurn--;
-        framesWaiting++;
-        waitingBytes += frame.length;
-        if (framesWaiting > waitingMax() || waitingBytes > EdgeLimits.WAITING_BYTES_MAX) {
-            close(Farewell.TOO_MANY_REQUESTS);
-            return;
-        }
-        loop.executeInTurn(() -> {
-            framesWaiting--;
-            waitingBytes -= frame.length;
-            take(frame);
-        });
+        frames.received(frame);
     }
 
     private void take(byte[] frame) {

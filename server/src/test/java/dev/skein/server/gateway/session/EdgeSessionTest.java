@@ -155,15 +155,36 @@ class EdgeSessionTest {
 
     @Test
     void framesThatWaitForTheirTurnAreLimited() {
-        client.open();
-        for (int i = 0; i < EdgeLimits.COMMANDS_IN_FLIGHT_MAX + EdgeConfig.SUBSCRIPTIONS_DEFAULT; i++) {
-            client.session.received(utf8(CONNECT));
-        }
-        assertEquals(0, client.code);
-        client.session.received(utf8(CONNECT));
-        assertEquals(3013, client.code);
+        client.open().says(CONNECT).taken();
+        int max = EdgeLimits.COMMANDS_IN_FLIGHT_MAX + EdgeConfig.SUBSCRIPTIONS_DEFAULT;
+        IntStream.range(0, max).forEach(i -> client.session.received(ping(i + 2, "")));
+        assertEquals(List.of(), client.taken());
+
+        client.session.received(ping(max + 2, ""));
+        assertAnsweredInOrder(max + 1);
+    }
+
+    @Test
+    void aBurstOfMoreBytesThanMayWaitIsTakenAtOnce() {
+        client.open().says(CONNECT).taken();
+        int count = 2 * EdgeLimits.WAITING_BYTES_MAX / 3_000;
+        IntStream.range(0, count).forEach(i -> client.session.received(ping(i + 2, " ".repeat(3_000))));
+
+        assertAnsweredInOrder(count);
+    }
+
+    private static byte[] ping(int id, String padding) {
+        return utf8("{\"id\":" + id + "," + padding + "\"rpc\":{\"method\":\"skein.ping\"}}");
+    }
+
+    /** Nothing is left for the loop's later turns. */
+    private void assertAnsweredInOrder(int count) {
+        assertEquals(
+                IntStream.range(0, count).mapToObj(i -> "{\"id\":" + (i + 2)).toList(),
+                client.taken().stream().map(each -> each.split(",", 2)[0]).toList());
         loop.run();
         assertEquals(List.of(), client.taken());
+        assertEquals(0, client.code);
     }
 
     @Test
