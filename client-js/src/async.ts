@@ -30,19 +30,25 @@ export class Timer {
 
 /** Runs a limited number of tasks at a time, in order. */
 export class Semaphore {
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting: { permits: number; start: () => void }[] = [];
 
   constructor(private free: number) {}
 
-  async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.free-- <= 0) {
-      await new Promise<void>((start) => this.#waiting.push(start));
+  /** A task must not ask for more permits than there are in all. */
+  async run<T>(task: () => Promise<T>, permits = 1): Promise<T> {
+    if (this.#waiting.length > 0 || permits > this.free) {
+      await new Promise<void>((start) => this.#waiting.push({ permits, start }));
+    } else {
+      this.free -= permits;
     }
     try {
       return await task();
     } finally {
-      this.free++;
-      this.#waiting.shift()?.();
+      this.free += permits;
+      for (let next = this.#waiting[0]; next && next.permits <= this.free; next = this.#waiting[0]) {
+        this.free -= next.permits;
+        this.#waiting.shift()?.start();
+      }
     }
   }
 }

@@ -96,7 +96,7 @@ export class Skein {
     const request = { channel, data: copyData(data), ephemeral: true };
     try {
       const connection = this.#connectionFor(channel);
-      await (connection && this.#request([channel], () => connection.call('skein.publish', request)));
+      await (connection && this.#request([channel], () => connection.publish(request)));
       return connection !== undefined;
     } catch (failure) {
       if (toError(failure).temporary) {
@@ -181,7 +181,7 @@ export class Skein {
 
   #sender(channel: string): Send | undefined {
     const connection = this.#feeds.get(channel)?.resuming ? this.#router.connection : this.#connectionFor(channel);
-    return connection && ((request) => this.#request([channel], () => connection.call('skein.publish', request)));
+    return connection && ((request) => this.#request([channel], () => connection.publish(request)));
   }
 
   /** A denial is temporary if the permission may come with a channel's next subscribe, or with its next token. */

@@ -2,6 +2,7 @@ import { Centrifuge, type Options } from 'centrifuge';
 import { Deferred, Semaphore } from './async.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
 import { Heartbeat, type HeartbeatTiming } from './heartbeat.js';
+import { UPLOAD_MS_PER_BYTE_MAX } from './http-socket.js';
 import { DATA_BYTES_MAX, sizeOf } from './messages.js';
 import type { Candidate } from './regions.js';
 import { adapt, expireCalls } from './sdk.js';
@@ -12,13 +13,12 @@ const TIMEOUT_MS = 10_000;
 const READ_TIMEOUT_MS = 300_000;
 /** Sending a smaller request again costs little. */
 const UPLOAD_BYTES_MIN = 6_000;
-/** Six tabs that share 100 kbit/s. */
-const UPLOAD_MS_PER_BYTE_MAX = 0.5;
 /** During an upload over HTTP, pings are a request and a pause apart. */
 const UPLOAD_PATIENCE_FACTOR = 4;
 /** Below the gateway's limits for unanswered commands. */
 const CALLS_MAX = 200;
 const SUBSCRIBES_MAX = 256;
+const PUBLISH_BYTES_MAX = 224 * 1024;
 const SDK_UNAUTHORIZED = 1;
 
 export interface Route extends Candidate {
@@ -45,6 +45,7 @@ export class Connection {
   /** How long it took to open: a few round trips. */
   openingMs = 0;
   readonly #calls = new Semaphore(CALLS_MAX);
+  readonly #publishBytes = new Semaphore(PUBLISH_BYTES_MAX);
   #reads = 0;
   #unansweredBytes = 0;
   #progressMs = 0;
@@ -103,6 +104,10 @@ export class Connection {
       this.#unansweredBytes -= bytes;
       this.#progressMs = performance.now();
     }
+  }
+
+  publish<T>(request: object): Promise<T> {
+    return this.#publishBytes.run(() => this.call<T>('skein.publish', request), sizeOf(request));
   }
 
   /** Runs a request whose response may be large, or may wait behind one that is. */

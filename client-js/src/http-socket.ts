@@ -3,9 +3,19 @@ import { type Greeting, PART } from './sdk.js';
 
 /** Commands share a request up to this length. In UTF-8, that stays below the gateway's limit of 64 KiB. */
 const BATCH_LENGTH_MAX = 16 * 1024;
+/** Six tabs that share 100 kbit/s. */
+export const UPLOAD_MS_PER_BYTE_MAX = 0.5;
 const UPLOAD_PING_MS = 250;
+/** A request that should have ended is lost once so many later pings have overtaken it, or after so long. */
+const OVERTAKEN_MAX = 8;
+const OVERDUE_MS_MAX = 15_000;
 /** The SDK ignores the response, because no command of its own has this id. */
 const UPLOAD_PING = JSON.stringify({ id: 2 ** 31 - 1, rpc: { method: 'skein.ping', data: {} } });
+
+interface Upload {
+  overdue: boolean;
+  overtaken: number;
+}
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Partial<Response>>;
 
@@ -20,11 +30,13 @@ export class HttpSocket {
   onclose?: (event: object) => void;
   readonly #closing = new AbortController();
   readonly #uploadPing = new Timer();
+  readonly #overdue = new Timer();
   /** `Connection` limits the unanswered commands, and so this queue. */
   readonly #queue: string[] = [];
   #address?: Greeting & { session?: string };
   #opened = false;
-  #posting = false;
+  /** The request in flight. It has a TCP connection of its own, which can go silent while the stream works. */
+  #upload?: Upload;
 
   constructor(
     private readonly url: string,
@@ -45,7 +57,7 @@ export class HttpSocket {
   close(): void {
     if (!this.#closing.signal.aborted) {
       this.#closing.abort();
-      this.#uploadPing.clear();
+      this.#endUpload();
       // The SDK must first handle what has arrived, which may be the reason.
       setTimeout(() => this.onclose?.({}));
     }
@@ -70,22 +82,45 @@ export class HttpSocket {
 
   /** One request at a time keeps the commands in order. */
   async #drain(): Promise<void> {
-    while (!this.#posting && this.#queue.length > 0) {
+    while (!this.#upload && this.#queue.length > 0) {
       let length = 0;
       const excess = this.#queue.findIndex((frame, i) => (length += frame.length) > BATCH_LENGTH_MAX && i > 0);
-      this.#posting = true;
-      this.#pingDuringUpload();
-      await this.#emulate(this.#queue.splice(0, excess < 0 ? this.#queue.length : excess).join('\n'));
-      this.#uploadPing.clear();
-      this.#posting = false;
+      const batch = this.#queue.splice(0, excess < 0 ? this.#queue.length : excess).join('\n');
+      this.#beginUpload(new TextEncoder().encode(batch).length);
+      await this.#emulate(batch);
+      this.#endUpload();
     }
   }
 
-  /** The connection's own ping waits in the queue, so a slow upload would look like a silent gateway. */
-  #pingDuringUpload(): void {
-    this.#uploadPing.set(UPLOAD_PING_MS, () => {
-      this.#emulate(UPLOAD_PING).then(() => this.#posting && this.#pingDuringUpload(), () => this.close());
+  #beginUpload(bytes: number): void {
+    const upload: Upload = { overdue: false, overtaken: 0 };
+    this.#upload = upload;
+    this.#pingDuring(upload);
+    this.#overdue.set(bytes * UPLOAD_MS_PER_BYTE_MAX, () => {
+      upload.overdue = true;
+      this.#overdue.set(OVERDUE_MS_MAX, () => this.close());
     });
+  }
+
+  #endUpload(): void {
+    this.#upload = undefined;
+    this.#uploadPing.clear();
+    this.#overdue.clear();
+  }
+
+  /** The connection's own ping waits in the queue, so a slow upload would look like a silent gateway. */
+  #pingDuring(upload: Upload): void {
+    this.#uploadPing.set(UPLOAD_PING_MS, () => {
+      this.#emulate(UPLOAD_PING).then(() => upload === this.#upload && this.#overtaken(upload), () => this.close());
+    });
+  }
+
+  #overtaken(upload: Upload): void {
+    if (upload.overdue && ++upload.overtaken >= OVERTAKEN_MAX) {
+      this.close();
+    } else {
+      this.#pingDuring(upload);
+    }
   }
 
   async #emulate(frame: string): Promise<void> {
