@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -128,8 +127,10 @@ public final class PeerCalls {
             ManagedChannel channel = channels.to(node)
                     .orElseThrow(() -> new ReplicationException(
                             Reason.REASON_NO_REPLICA, Checks.text("node", node, "one whose address is known")));
-            return call.remote.apply(
-                    new Peer(node, channel, Objects.requireNonNullElse(call.attemptTimeout, timeLeft), requester));
+            Duration timeout = call.attemptTimeout == null
+                    ? timeLeft
+                    : Duration.ofNanos(channels.roundTrips().timeoutNanos(node, call.attemptTimeout.toNanos()));
+            return call.remote.apply(new Peer(node, channel, timeout, requester));
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }

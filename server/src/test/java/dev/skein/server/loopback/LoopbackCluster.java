@@ -61,6 +61,13 @@ public final class LoopbackCluster implements AutoCloseable {
         return shard.replica(node(number).id());
     }
 
+    /** One node calls another at this address from now on. */
+    public void reroute(int from, int to, String address) {
+        ControlState.Builder state = control().toBuilder().setVersion(2);
+        state.getNodesBuilder(to).setPeerAddress(address);
+        node(from).replication().control(state.build());
+    }
+
     /** A client whose session has been welcomed. */
     public ScriptedClient connect(int number) {
         ScriptedClient client = stranger(number);

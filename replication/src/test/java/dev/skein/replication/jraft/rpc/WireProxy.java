@@ -60,7 +60,7 @@ public final class WireProxy implements Closeable {
     }
 
     /** Holds back all bytes that come within this time, and then lets them through together, as an end does that has too much to do. */
-    void late(int millis) {
+    public void late(int millis) {
         lateMillis = millis;
     }
 

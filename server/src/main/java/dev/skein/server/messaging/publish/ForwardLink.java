@@ -11,16 +11,19 @@ import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.PublishRetries;
+import dev.skein.server.peer.locate.RoundTrips;
 import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.ManagedChannel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -71,6 +74,7 @@ final class ForwardLink {
     private final ManagedChannel channel;
     private final Loop loop;
     private final TimeSource time;
+    private final RoundTrips roundTrips;
     private final PublishRetries retries = new PublishRetries();
 
     // Everything below is guarded by `this`.
@@ -94,7 +98,9 @@ final class ForwardLink {
 
     private boolean closed;
 
-    ForwardLink(NodeId peer, String ownRegion, ManagedChannel channel, Loop loop, TimeSource time) {
+    ForwardLink(
+            NodeId peer, String ownRegion, ManagedChannel channel, Loop loop, TimeSource time, RoundTrips roundTrips) {
+        this.roundTrips = roundTrips;
         this.peer = peer;
         this.hello = ForwardFrame.newBuilder()
                 .setCallId(HELLO_CALL)
@@ -209,6 +215,7 @@ final class ForwardLink {
             }
 
             if (result.getCallId() == HELLO_CALL) {
+                from.echoed();
                 establish(from, result);
                 return;
             }
@@ -357,7 +364,10 @@ final class ForwardLink {
 
     /** One life of the stream. */
     private final class Stream extends WatchedStream<ForwardFrame, ForwardResult> {
-        private final ForwardQueue queue = new ForwardQueue(hello, this::send);
+        private final ForwardQueue queue = new ForwardQueue(hello, this::transmit);
+
+        /** When each unanswered echo left. */
+        private final Queue<Long> echoNanos = new ArrayDeque<>();
 
         Stream() {
             super(loop, time);
@@ -380,7 +390,21 @@ final class ForwardLink {
         }
 
         void sayHello() {
-            send(hello);
+            transmit(hello);
+        }
+
+        private void transmit(ForwardFrame frame) {
+            if (frame.getCallId() == HELLO_CALL) {
+                echoNanos.add(time.nanoTime());
+            }
+            send(frame);
+        }
+
+        void echoed() {
+            Long sentNanos = echoNanos.poll();
+            if (sentNanos != null) {
+                roundTrips.measured(peer, time.nanoTime() - sentNanos);
+            }
         }
     }
 }

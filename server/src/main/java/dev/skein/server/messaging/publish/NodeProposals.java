@@ -172,7 +172,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
                 target,
                 (node, link) -> link != null && link.uses(channel)
                         ? link
-                        : replaced(link, new ForwardLink(node, region, channel, loop, time)));
+                        : replaced(link, new ForwardLink(node, region, channel, loop, time, channels.roundTrips())));
     }
 
     private static ForwardLink replaced(@Nullable ForwardLink old, ForwardLink fresh) {

@@ -16,7 +16,6 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
 import dev.skein.server.peer.locate.WatchedStream;
-import dev.skein.server.runtime.SocketBytes;
 import dev.skein.server.runtime.loop.Loop;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -25,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,15 +39,16 @@ final class FollowLink {
     private final ManagedChannel channel;
     private final Loop loop;
     private final TimeSource time;
+    private final LongSupplier silenceNanosMax;
 
     // Everything below is guarded by `this`; listeners are called outside the lock.
     private final Map<Long, Entry> follows = new HashMap<>();
     private final Map<Long, CompletableFuture<Void>> flushes = new HashMap<>();
     private @Nullable Stream stream;
     private long lastId;
-    private long socketBytes;
 
-    FollowLink(ManagedChannel channel, Loop loop, TimeSource time) {
+    FollowLink(ManagedChannel channel, Loop loop, TimeSource time, LongSupplier silenceNanosMax) {
+        this.silenceNanosMax = silenceNanosMax;
         this.channel = channel;
         this.loop = loop;
         this.time = time;
@@ -174,14 +175,12 @@ final class FollowLink {
     private void check(Stream watched) {
         boolean dead;
         synchronized (this) {
-            long before = socketBytes;
-            socketBytes = SocketBytes.received(channel);
-            if (watched == stream && !follows.isEmpty() && !watched.isSilent()) {
+            if (watched == stream && !follows.isEmpty() && watched.silenceNanos() <= silenceNanosMax.getAsLong()) {
                 watched.send(FollowRequest.newBuilder().setFollowId(ECHO).build());
                 watched.watch();
                 return;
             }
-            dead = watched == stream && !follows.isEmpty() && socketBytes == before;
+            dead = watched == stream && !follows.isEmpty();
         }
         if (dead && channel.getState(false) == ConnectivityState.READY) {
             // The next stream gets a new connection, several seconds before the keepalive would notice.

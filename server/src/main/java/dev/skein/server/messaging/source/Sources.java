@@ -8,8 +8,10 @@ import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.ReplicaOrder;
+import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,10 @@ public final class Sources implements AutoCloseable {
     private final NodeId self;
     private final ReplicaOrder order;
     private final PeerChannels channels;
+
+    /** Connections of their own, so that live messages do not wait behind pages. */
+    private final PeerChannels follows;
+
     private final ReaderPool readers;
     private final Loop loop;
     private final TimeSource time;
@@ -33,6 +39,7 @@ public final class Sources implements AutoCloseable {
         this.self = locations.self();
         this.order = locations.replicas();
         this.channels = channels;
+        this.follows = channels.separate();
         this.readers = readers;
         this.loop = loop;
         this.time = time;
@@ -51,7 +58,11 @@ public final class Sources implements AutoCloseable {
 
     /** All sources of a shard's new messages; see {@link ReplicaOrder#toFollow}. */
     public List<ChannelSource> toFollow(ShardId shard) {
-        return at(order.toFollow(shard), shard);
+        List<NodeId> nodes = order.toFollow(shard);
+        // Any of them may be needed after a failure, which should not have to wait for a handshake.
+        nodes.stream().filter(node -> !node.equals(self)).forEach(node -> follows.to(node)
+                .ifPresent(channel -> channel.getState(true)));
+        return at(nodes, shard);
     }
 
     /** A source has just failed; others come first for a while. */
@@ -62,6 +73,7 @@ public final class Sources implements AutoCloseable {
     @Override
     public void close() {
         links.values().forEach(FollowLink::close);
+        follows.close();
     }
 
     ChannelSource local(ShardId shard, Requester requester) {
@@ -69,7 +81,7 @@ public final class Sources implements AutoCloseable {
     }
 
     ChannelSource remote(Peer peer) {
-        return new RemoteSource(peer, link(peer.node(), peer.channel()));
+        return new RemoteSource(peer, link(peer.node(), follows.to(peer.node()).orElse(peer.channel())));
     }
 
     private List<ChannelSource> at(List<NodeId> nodes, ShardId shard) {
@@ -79,17 +91,23 @@ public final class Sources implements AutoCloseable {
     private Optional<ChannelSource> at(NodeId node, ShardId shard) {
         return node.equals(self)
                 ? order.local(shard).map(replica -> new LocalSource(self, replica, readers, Requester.NODE))
-                : channels.to(node).map(channel -> remote(new Peer(node, channel, RemoteSource.CALL_TIMEOUT)));
+                : channels.to(node).map(channel -> remote(new Peer(node, channel, callTimeout(node))));
+    }
+
+    private Duration callTimeout(NodeId node) {
+        return Duration.ofNanos(channels.roundTrips().timeoutNanos(node, RemoteSource.CALL_TIMEOUT.toNanos()));
     }
 
     private FollowLink link(NodeId node, ManagedChannel channel) {
-        return links.compute(node, (key, link) -> link != null && link.uses(channel) ? link : replaced(link, channel));
+        return links.compute(
+                node, (key, link) -> link != null && link.uses(channel) ? link : replaced(node, link, channel));
     }
 
-    private FollowLink replaced(@Nullable FollowLink old, ManagedChannel channel) {
+    private FollowLink replaced(NodeId node, @Nullable FollowLink old, ManagedChannel channel) {
         if (old != null) {
             loop.execute(old::close);
         }
-        return new FollowLink(channel, loop, time);
+        return new FollowLink(
+                channel, loop, time, () -> channels.roundTrips().timeoutNanos(node, WatchedStream.SILENCE_NANOS_MAX));
     }
 }

@@ -18,6 +18,8 @@ public final class PeerChannels implements AutoCloseable {
     /** Keyed by members of the cluster. */
     private final Map<NodeId, Peer> peers = new HashMap<>();
 
+    private final RoundTrips roundTrips;
+
     private boolean closed;
 
     /**
@@ -27,13 +29,26 @@ public final class PeerChannels implements AutoCloseable {
      * @param factory makes a channel for an address without connecting yet
      */
     public PeerChannels(Function<NodeId, Optional<String>> addresses, Function<String, ManagedChannel> factory) {
+        this(addresses, factory, new RoundTrips());
+    }
+
+    private PeerChannels(
+            Function<NodeId, Optional<String>> addresses,
+            Function<String, ManagedChannel> factory,
+            RoundTrips roundTrips) {
+        this.roundTrips = roundTrips;
         this.addresses = addresses;
         this.factory = factory;
     }
 
     /** Further connections to the same nodes. The caller closes them. */
     public PeerChannels separate() {
-        return new PeerChannels(addresses, factory);
+        return new PeerChannels(addresses, factory, roundTrips);
+    }
+
+    /** Shared with the {@link #separate} connections. */
+    public RoundTrips roundTrips() {
+        return roundTrips;
     }
 
     /** The channel to a node; empty when nobody knows where it is, and after the end. */

@@ -9,6 +9,7 @@ import dev.skein.proto.node.v1.ForwardFrame;
 import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.peer.locate.RoundTrips;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -21,11 +22,13 @@ import org.junit.jupiter.api.Test;
 
 class ForwardLinkTest {
     private static final ShardId SHARD = new ShardId("default", 0);
+    private static final NodeId LEADER = new NodeId("leader");
 
     private final ManualLoop loop = new ManualLoop();
     private final List<Stream> streams = new ArrayList<>();
     private final List<Reason> outcomes = new ArrayList<>();
-    private final ForwardLink link = new ForwardLink(new NodeId("leader"), "us", new Connection(), loop, loop);
+    private final RoundTrips roundTrips = new RoundTrips();
+    private final ForwardLink link = new ForwardLink(LEADER, "us", new Connection(), loop, loop, roundTrips);
 
     @Test
     void theTimeoutDoublesWithEachSilentStreamUpToALimit() {
@@ -73,6 +76,20 @@ class ForwardLinkTest {
 
         respondAfter(10);
         assertEquals(2, streams.size());
+    }
+
+    @Test
+    void echoesStretchOtherTimeoutsWhileTheLinkIsSlow() {
+        long usualNanos = TimeUnit.MILLISECONDS.toNanos(1_500);
+        link.keepWarm();
+        loop.advance(2_000);
+        streams.get(0).respond(0);
+        assertEquals(TimeUnit.SECONDS.toNanos(10), roundTrips.timeoutNanos(LEADER, usualNanos));
+
+        link.keepWarm();
+        loop.advance(215);
+        streams.get(0).respond(0);
+        assertEquals(usualNanos, roundTrips.timeoutNanos(LEADER, usualNanos));
     }
 
     /** Returns for how many milliseconds an open stream waits for a response that never comes. */

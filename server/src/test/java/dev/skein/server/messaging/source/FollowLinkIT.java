@@ -7,6 +7,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
 import dev.skein.server.loopback.LoopbackCluster;
 import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.peer.locate.WatchedStream;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.List;
@@ -25,7 +26,7 @@ class FollowLinkIT {
             .executor(neverRun -> {})
             .build();
     private final ManualLoop loop = new ManualLoop();
-    private final FollowLink link = new FollowLink(channel, loop, loop);
+    private final FollowLink link = new FollowLink(channel, loop, loop, () -> WatchedStream.SILENCE_NANOS_MAX);
     private final List<String> events = new CopyOnWriteArrayList<>();
 
     @AfterEach
