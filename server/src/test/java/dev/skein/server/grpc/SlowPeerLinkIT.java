@@ -55,9 +55,11 @@ class SlowPeerLinkIT {
         long before = wire.carried();
         var page = MessagingGrpc.newFutureStub(cluster.node(1).channel()).history(PAGE);
         eventually("the page is under way", () -> wire.carried() - before > 8_000);
-        writer.publishAll(102, 1);
+        // A stored message would also arrive if the follow stream broke, and began again on another connection.
+        writer.publish(ScriptedClient.plain(102, "typing", section -> section.setEphemeral(true)));
 
-        assertEquals(102, viewer.messages(1, 2).get(1).getSerial());
+        assertEquals(
+                "typing", viewer.messages(1, 2).get(1).getBody().getPayload().toStringUtf8());
         assertFalse(page.isDone());
     }
 
