@@ -76,7 +76,8 @@ final class PeerFitness implements LeaderChoice.Sight {
     /** Whether a node is unreachable, and the choice of a leader must not consider that yet. */
     private boolean isTolerated(NodeId node) {
         ReachBackoff backoff = backoffs.get(node);
-        return backoff != null && backoff.isWaiting(time.nanoTime()) && !links.hears(node);
+        return !links.hears(node)
+                && (links.isOnlyStalled(node) || (backoff != null && backoff.isWaiting(time.nanoTime())));
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.skein.replication.jraft.patch.JRaftProperties;
 import dev.skein.replication.jraft.patch.SenderGate;
 import dev.skein.replication.jraft.stream.CommitPush;
 import dev.skein.replication.jraft.stream.FailureDetector;
+import dev.skein.replication.jraft.stream.Hearing;
 import dev.skein.replication.jraft.stream.InboundLinks;
 import dev.skein.replication.jraft.stream.LatencyWatch;
 import dev.skein.replication.jraft.stream.LinkConfig;
@@ -205,6 +206,13 @@ public final class RaftLinks implements AutoCloseable {
     public boolean hears(NodeId peer) {
         PeerLink link = peers.get(peer);
         return link != null && !link.hearing().isLost(setup.time().nanoTime());
+    }
+
+    /** See {@link Hearing#isOnlyStalled}. */
+    public boolean isOnlyStalled(NodeId peer) {
+        PeerLink link = peers.get(peer);
+        return link != null
+                && link.hearing().isOnlyStalled(link.detector(), setup.time().nanoTime());
     }
 
     /** Peers that have answered nothing lately, though somebody here asked. */

@@ -16,7 +16,11 @@ public final class FailureDetector {
     /** A beat that is this late has waited for the end of an outage, and says nothing about the link's jitter. */
     private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The longest pause between two messages of an idle stream, with some jitter. */
+    private static final long REPORT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(600);
+
     private volatile long receivedNanos;
+    private volatile long reachesUntilNanos;
 
     // Guarded by the monitor.
     private boolean inboundBroken;
@@ -30,6 +34,17 @@ public final class FailureDetector {
     FailureDetector(long nowNanos) {
         receivedNanos = nowNanos;
         periodStartNanos = nowNanos;
+        reachesUntilNanos = nowNanos;
+    }
+
+    /** A message on the peer's own stream has said whether this node responds there. */
+    void reported(long nowNanos, boolean reachesThisNode) {
+        reachesUntilNanos = nowNanos + (reachesThisNode ? REPORT_NANOS_MAX : 0);
+    }
+
+    /** Whether the peer's own connection to this node works in both directions. */
+    boolean reachesThisNode(long nowNanos) {
+        return reachesUntilNanos - nowNanos > 0;
     }
 
     void received(long nowNanos) {

@@ -18,6 +18,9 @@ public final class Hearing {
 
     static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
 
+    /** By then, a stalled connection has been replaced. */
+    private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+
     /** The last proof that the peer receives this node's requests. A late response counts from when it was due. */
     private volatile long heardNanos;
 
@@ -66,6 +69,14 @@ public final class Hearing {
 
     public boolean isLost(long nowNanos) {
         return nowNanos - heardNanos > LOST_NANOS;
+    }
+
+    /**
+     * Whether the silence is only that of one connection, which probably waits for a retransmission. A partition would
+     * also stop the peer's connection to this node.
+     */
+    public boolean isOnlyStalled(FailureDetector inbound, long nowNanos) {
+        return nowNanos - heardNanos < STALL_NANOS_MAX && inbound.reachesThisNode(nowNanos);
     }
 
     /** Whether the peer hears a third node, as far as this node can tell. */

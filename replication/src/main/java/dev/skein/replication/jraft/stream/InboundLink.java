@@ -81,7 +81,12 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         if (peer == null ? !greet(message.getHello()) : closeIfFenced(peer())) {
             return;
         }
-        detector().received(setup.time().nanoTime());
+        long now = setup.time().nanoTime();
+        detector().received(now);
+        detector()
+                .reported(
+                        now,
+                        !message.getUnheardList().contains(setup.config().self().value()));
         setup.answerTimes().told(RaftPeers.node(peer()), message.getAnswerMillis());
         metrics().received(message.getFramesCount(), message.getSerializedSize());
         message.getFramesList().forEach(frame -> handle(frame.getAfterFragments() ? joined(frame) : frame));

@@ -41,6 +41,23 @@ class HearingTest {
     }
 
     @Test
+    void aPeerIsOnlyStalledWhileItsOwnConnectionWorksAndForALimitedTime() {
+        FailureDetector inbound = new FailureDetector(0);
+        assertFalse(peer.isOnlyStalled(inbound, millis(1_300)));
+
+        inbound.reported(millis(1_200), true);
+        assertTrue(peer.isOnlyStalled(inbound, millis(1_300)));
+        assertFalse(peer.isOnlyStalled(inbound, millis(1_900)), "that connection is silent too");
+
+        inbound.reported(millis(2_000), true);
+        inbound.reported(millis(2_100), false);
+        assertFalse(peer.isOnlyStalled(inbound, millis(2_100)), "it works in one direction");
+
+        inbound.reported(millis(4_000), true);
+        assertFalse(peer.isOnlyStalled(inbound, millis(4_100)));
+    }
+
+    @Test
     void aLateResponseDoesNotMakeAPeerReachable() {
         third.received(millis(1_000));
         third.said(millis(1_000), List.of());
