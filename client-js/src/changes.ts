@@ -87,6 +87,8 @@ export function copyChange({ kind, target, reaction, expectedVersion, moderator,
   check(isVersion, 'expectedVersion', expectedVersion, 'the version of the message');
   const length = reaction?.length ?? 0;
   check(length <= TEXT_LENGTH_MAX, 'reaction', `${length} characters`, `at most ${TEXT_LENGTH_MAX} bytes`);
+  const epochLength = epoch?.length ?? 0;
+  check(epochLength <= TEXT_LENGTH_MAX, 'epoch', `${epochLength} characters`, 'the epoch of a message');
   return { kind, target, reaction, expectedVersion, moderator, epoch };
 }
 

@@ -107,7 +107,8 @@ export class Connection {
   }
 
   publish<T>(request: object): Promise<T> {
-    return this.#publishBytes.run(() => this.call<T>('skein.publish', request), sizeOf(request));
+    const bytes = Math.min(sizeOf(request), PUBLISH_BYTES_MAX);
+    return this.#publishBytes.run(() => this.call<T>('skein.publish', request), bytes);
   }
 
   /** Runs a request whose response may be large, or may wait behind one that is. */

@@ -9,6 +9,8 @@ const UPLOAD_PING_MS = 250;
 /** A request that should have ended is lost once so many later pings have overtaken it, or after so long. */
 const OVERTAKEN_MAX = 8;
 const OVERDUE_MS_MAX = 15_000;
+/** If the stream delivers so much in that time, the response may be waiting in a queue that the stream fills. */
+const BACKLOG_BYTES_MIN = 16 * 1024;
 /** The SDK ignores the response, because no command of its own has this id. */
 const UPLOAD_PING = JSON.stringify({ id: 2 ** 31 - 1, rpc: { method: 'skein.ping', data: {} } });
 
@@ -35,6 +37,7 @@ export class HttpSocket {
   readonly #queue: string[] = [];
   #address?: Greeting & { session?: string };
   #opened = false;
+  #receivedBytes = 0;
   /** The request in flight. It has a TCP connection of its own, which can go silent while the stream works. */
   #upload?: Upload;
 
@@ -68,6 +71,7 @@ export class HttpSocket {
     const decoder = new TextDecoder();
     let line = '';
     for (let chunk = await reader?.read(); chunk?.value; chunk = await reader?.read()) {
+      this.#receivedBytes += chunk.value.length;
       const text = decoder.decode(chunk.value, { stream: true });
       const end = text.lastIndexOf('\n') + 1;
       const lines = end > 0 ? line + text.slice(0, end) : '';
@@ -98,7 +102,18 @@ export class HttpSocket {
     this.#pingDuring(upload);
     this.#overdue.set(bytes * UPLOAD_MS_PER_BYTE_MAX, () => {
       upload.overdue = true;
-      this.#overdue.set(OVERDUE_MS_MAX, () => this.close());
+      this.#closeLater();
+    });
+  }
+
+  #closeLater(): void {
+    const before = this.#receivedBytes;
+    this.#overdue.set(OVERDUE_MS_MAX, () => {
+      if (this.#receivedBytes - before < BACKLOG_BYTES_MIN) {
+        this.close();
+      } else {
+        this.#closeLater();
+      }
     });
   }
 

@@ -8,19 +8,24 @@ import { HttpSocket } from '../dist/http-socket.js';
 const never = () => new Deferred().promise;
 
 /** Sends a frame whose request gets no response. Returns after how long the socket closes, in steps of 250 ms. */
-async function closesAfterMs(mock, frame, pingsGetThrough) {
+async function closesAfterMs(mock, frame, pingsGetThrough, backlogMs = 0) {
   mock.timers.enable({ apis: ['setTimeout'] });
   let signal;
+  let chunk;
+  const body = { getReader: () => ({ read: () => (chunk = new Deferred()).promise }) };
   const socket = new HttpSocket('http://gateway', (url, init) => {
     signal = init.signal;
-    const isPing = url.endsWith('/emulation') && Buffer.from(init.body).includes('skein.ping');
-    return isPing && pingsGetThrough ? Promise.resolve({ ok: true }) : never();
+    const responds = url.endsWith('/http_stream') || (pingsGetThrough && Buffer.from(init.body).includes('skein.ping'));
+    return responds ? Promise.resolve({ ok: true, body }) : never();
   });
   socket.send('connect');
   socket.send(frame);
   let ms = 0;
   for (; !signal.aborted && ms < 60_000; ms += 250) {
     mock.timers.tick(250);
+    if (ms < backlogMs) {
+      chunk?.resolve({ value: Buffer.alloc(3_000, 'x') });
+    }
     await setImmediate();
   }
   return ms;
@@ -36,4 +41,8 @@ test('a large request first gets the time that a slow link needs', async ({ mock
 
 test('the socket also closes if no request gets through', async ({ mock }) => {
   assert.equal(await closesAfterMs(mock, 'hello', false), 15_250);
+});
+
+test('a request may wait for as long as the stream delivers a backlog', async ({ mock }) => {
+  assert.equal(await closesAfterMs(mock, 'hello', false, 30_000), 45_250);
 });
