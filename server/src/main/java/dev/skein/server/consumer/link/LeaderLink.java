@@ -16,6 +16,7 @@ import dev.skein.replication.consumer.Ack;
 import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.replication.consumer.WorkerListener;
+import dev.skein.server.peer.locate.RoundTrips;
 import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
@@ -52,12 +53,17 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
     private long lastAttachment;
     private volatile boolean closed;
 
-    LeaderLink(NodeId node, ManagedChannel channel, Loop loop, TimeSource time) {
-        this(node, events -> open(channel, events), loop, time);
+    LeaderLink(NodeId node, ManagedChannel channel, Loop loop, TimeSource time, RoundTrips roundTrips) {
+        this(node, events -> open(channel, events), loop, time, roundTrips);
     }
 
-    LeaderLink(NodeId node, Function<LeaderLink, StreamObserver<WorkerCommands>> call, Loop loop, TimeSource time) {
-        super(loop, time);
+    LeaderLink(
+            NodeId node,
+            Function<LeaderLink, StreamObserver<WorkerCommands>> call,
+            Loop loop,
+            TimeSource time,
+            RoundTrips roundTrips) {
+        super(loop, time, roundTrips.silenceNanosMax(node));
         this.node = node;
         this.loop = loop;
         this.time = time;

@@ -47,6 +47,7 @@ public final class LeaderLinks {
 
     private synchronized LeaderLink link(NodeId node, ManagedChannel channel) {
         links.values().removeIf(LeaderLink::isClosed);
-        return links.computeIfAbsent(node, key -> new LeaderLink(node, channel, loops.of(node.hashCode()), time));
+        return links.computeIfAbsent(
+                node, key -> new LeaderLink(node, channel, loops.of(node.hashCode()), time, channels.roundTrips()));
     }
 }

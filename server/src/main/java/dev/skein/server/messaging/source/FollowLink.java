@@ -175,7 +175,7 @@ final class FollowLink {
     private void check(Stream watched) {
         boolean dead;
         synchronized (this) {
-            if (watched == stream && !follows.isEmpty() && watched.silenceNanos() <= silenceNanosMax.getAsLong()) {
+            if (watched == stream && !follows.isEmpty() && !watched.isSilent()) {
                 watched.send(FollowRequest.newBuilder().setFollowId(ECHO).build());
                 watched.watch();
                 return;
@@ -195,7 +195,7 @@ final class FollowLink {
     private final class Stream extends WatchedStream<FollowRequest, FollowEvent> {
 
         Stream() {
-            super(loop, time);
+            super(loop, time, silenceNanosMax);
         }
 
         @Override

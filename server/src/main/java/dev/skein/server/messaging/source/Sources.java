@@ -8,7 +8,6 @@ import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.ReplicaOrder;
-import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -107,7 +106,6 @@ public final class Sources implements AutoCloseable {
         if (old != null) {
             loop.execute(old::close);
         }
-        return new FollowLink(
-                channel, loop, time, () -> channels.roundTrips().timeoutNanos(node, WatchedStream.SILENCE_NANOS_MAX));
+        return new FollowLink(channel, loop, time, channels.roundTrips().silenceNanosMax(node));
     }
 }

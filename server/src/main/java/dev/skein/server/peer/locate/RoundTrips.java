@@ -4,6 +4,7 @@ import dev.skein.core.NodeId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /**
  * The latest round trip to each storage node, with the link's queue. It stretches timeouts on a slow link. Unlike a
@@ -19,6 +20,11 @@ public final class RoundTrips {
 
     public void measured(NodeId node, long roundTripNanos) {
         nanos.put(node, roundTripNanos);
+    }
+
+    /** For a {@link WatchedStream} to this node. */
+    public LongSupplier silenceNanosMax(NodeId node) {
+        return () -> timeoutNanos(node, WatchedStream.SILENCE_NANOS_MAX);
     }
 
     /** The usual timeout, or a longer one if the link to this node needs it. */

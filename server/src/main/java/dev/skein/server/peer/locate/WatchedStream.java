@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +26,18 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
 
     private final Loop loop;
     private final TimeSource time;
+    private final LongSupplier silenceNanosMax;
     private @Nullable StreamObserver<Q> out;
     private volatile long silentSinceNanos;
     private volatile boolean tickPending;
 
     protected WatchedStream(Loop loop, TimeSource time) {
+        this(loop, time, () -> SILENCE_NANOS_MAX);
+    }
+
+    /** @param silenceNanosMax see {@link RoundTrips#silenceNanosMax} */
+    protected WatchedStream(Loop loop, TimeSource time, LongSupplier silenceNanosMax) {
+        this.silenceNanosMax = silenceNanosMax;
         this.loop = loop;
         this.time = time;
         this.silentSinceNanos = time.nanoTime();
@@ -82,7 +90,7 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
     }
 
     public final boolean isSilent() {
-        return silenceNanos() > SILENCE_NANOS_MAX;
+        return silenceNanos() > silenceNanosMax.getAsLong();
     }
 
     public final void cancel() {

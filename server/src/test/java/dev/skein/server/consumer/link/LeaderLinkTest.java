@@ -1,6 +1,8 @@
 package dev.skein.server.consumer.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
@@ -15,17 +17,21 @@ import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.Lease;
 import dev.skein.replication.consumer.WorkerListener;
 import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.peer.locate.RoundTrips;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LeaderLinkTest {
     private final ManualLoop loop = new ManualLoop();
     private final List<String> told = new ArrayList<>();
-    private final LeaderLink link = new LeaderLink(new NodeId("leader"), events -> new Leader(), loop, loop);
+    private final RoundTrips roundTrips = new RoundTrips();
+    private final LeaderLink link =
+            new LeaderLink(new NodeId("leader"), events -> new Leader(), loop, loop, roundTrips);
     private int unansweredPings;
 
     @BeforeEach
@@ -33,6 +39,16 @@ class LeaderLinkTest {
         link.attach(AttachWorker.getDefaultInstance(), new Listener("first"));
         link.attach(AttachWorker.getDefaultInstance(), new Listener("second"));
         loop.run();
+    }
+
+    @Test
+    void aSilentLinkLastsForSeveralRoundTripsOfASlowNetwork() {
+        roundTrips.measured(new NodeId("leader"), TimeUnit.SECONDS.toNanos(2));
+        loop.advance(8_000);
+        assertFalse(link.isClosed());
+
+        loop.advance(3_000);
+        assertTrue(link.isClosed());
     }
 
     @Test
