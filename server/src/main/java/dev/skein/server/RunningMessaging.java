@@ -79,6 +79,7 @@ final class RunningMessaging implements AutoCloseable {
                         replication,
                         locations,
                         context.channels(),
+                        context.channels()::paced,
                         context.time(),
                         new Random(context.random().nextLong()),
                         context.metrics(),

@@ -5,8 +5,10 @@ import dev.skein.router.ReconnectingChannel;
 import dev.skein.server.runtime.tls.NodeTransport;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.socket.SocketChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
@@ -37,7 +39,18 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
     /** A connection to {@code host:port}. */
     @Override
     public ManagedChannel apply(String address) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
+        NettyChannelBuilder builder = builder(address);
+        return SocketBytes.counted(sockets -> build(builder, sockets));
+    }
+
+    /** The same for large responses, which must not fill a slow link's queue. */
+    public ManagedChannel paced(String address) {
+        NettyChannelBuilder builder = builder(address);
+        return SocketBytes.paced(builder, sockets -> build(builder, sockets));
+    }
+
+    private NettyChannelBuilder builder(String address) {
+        return NettyChannelBuilder.forTarget(address)
                 .eventLoopGroup(loops.peers())
                 .executor(loops.services())
                 .offloadExecutor(loops.connects())
@@ -45,9 +58,10 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
                 .keepAliveTime(KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .disableRetry();
-        return SocketBytes.counted(sockets -> {
-            transport.protect(builder, sockets);
-            return ReconnectingChannel.build(builder, loops.peers());
-        });
+    }
+
+    private ManagedChannel build(NettyChannelBuilder builder, Supplier<SocketChannel> sockets) {
+        transport.protect(builder, sockets);
+        return ReconnectingChannel.build(builder, loops.peers());
     }
 }

@@ -5,9 +5,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
-import io.grpc.ManagedChannel;
 import java.util.Random;
-import java.util.function.Function;
 
 /**
  * What every part of a node is given.
@@ -25,7 +23,7 @@ import java.util.function.Function;
 public record NodeContext(
         SkeinConfig config,
         String clusterId,
-        Function<String, ManagedChannel> channels,
+        ChannelFactory channels,
         EventLoops loops,
         PeerDirectory peers,
         TimeSource time,

@@ -3,6 +3,7 @@ package dev.skein.server.runtime;
 import com.google.common.collect.MapMaker;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -20,8 +21,19 @@ public final class SocketBytes {
 
     /** Builds a channel from NIO sockets whose bytes are counted. */
     public static ManagedChannel counted(Function<Supplier<SocketChannel>, ManagedChannel> build) {
+        return counted(false, build);
+    }
+
+    /** The same, and the sockets get a {@link ReceiveWindow}. */
+    public static ManagedChannel paced(
+            NettyChannelBuilder builder, Function<Supplier<SocketChannel>, ManagedChannel> build) {
+        builder.flowControlWindow(ReceiveWindow.INITIAL_BYTES);
+        return counted(true, build);
+    }
+
+    private static ManagedChannel counted(boolean paced, Function<Supplier<SocketChannel>, ManagedChannel> build) {
         AtomicLong received = new AtomicLong();
-        ManagedChannel channel = build.apply(() -> new CountingSocket(received));
+        ManagedChannel channel = build.apply(() -> new CountingSocket(received, paced));
         RECEIVED.put(channel, received);
         return channel;
     }
@@ -34,13 +46,17 @@ public final class SocketBytes {
 
     private static final class CountingSocket extends NioSocketChannel {
         private final AtomicLong received;
+        private boolean needsWindow;
 
-        CountingSocket(AtomicLong received) {
+        CountingSocket(AtomicLong received, boolean paced) {
+            this.needsWindow = paced;
             this.received = received;
         }
 
         @Override
         protected int doReadBytes(ByteBuf into) throws Exception {
+            // gRPC has no hook for the end of its handshake.
+            needsWindow = needsWindow && !ReceiveWindow.install(pipeline());
             int bytes = super.doReadBytes(into);
             received.addAndGet(Math.max(0, bytes));
             return bytes;

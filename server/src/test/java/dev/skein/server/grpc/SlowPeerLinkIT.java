@@ -4,8 +4,10 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.Futures;
 import dev.skein.proto.client.v1.HistoryRequest;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.Start;
@@ -43,10 +45,7 @@ class SlowPeerLinkIT {
 
     @Test
     void liveMessagesDoNotWaitBehindAnotherUsersPage() {
-        for (int i = 1; i <= 100; i++) {
-            writer.publish(i, i, "x".repeat(4_000));
-            writer.receipt(i);
-        }
+        fill();
         ScriptedClient viewer = follow();
         writer.publishAll(101, 1);
         viewer.messages(1, 1);
@@ -64,6 +63,23 @@ class SlowPeerLinkIT {
     }
 
     @Test
+    void aSmallReadOvertakesAnotherUsersPage() {
+        fill();
+        var stub = MessagingGrpc.newFutureStub(cluster.node(1).channel());
+        wire.narrow(50_000);
+        long before = wire.carried();
+        var page = stub.history(PAGE);
+        eventually("the page is under way", () -> wire.carried() - before > 8_000);
+
+        var small = stub.history(PAGE.toBuilder().setLimit(1).build());
+        assertEquals(1, Futures.getUnchecked(small).getMessagesCount());
+        // Without pacing, the whole page of 400 kB is in the link's buffers by now.
+        assertTrue(wire.carried() - before < 350_000, () -> wire.carried() - before + " bytes");
+        wire.narrow(Long.MAX_VALUE);
+        assertEquals(100, Futures.getUnchecked(page).getMessagesCount());
+    }
+
+    @Test
     @Tag("slow")
     void readsAndLiveMessagesWorkAtARoundTripOfTwoSeconds() {
         writer.publishAll(1, 1);
@@ -76,6 +92,13 @@ class SlowPeerLinkIT {
         writer.publishAll(2, 1);
 
         assertEquals(2, viewer.messages(1, 1).get(0).getSerial());
+    }
+
+    private void fill() {
+        for (int i = 1; i <= 100; i++) {
+            writer.publish(i, i, "x".repeat(4_000));
+            writer.receipt(i);
+        }
     }
 
     private ScriptedClient follow() {

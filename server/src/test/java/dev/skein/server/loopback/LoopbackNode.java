@@ -12,6 +12,7 @@ import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
+import dev.skein.server.runtime.SocketBytes;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.server.testing.RecordingAudit;
 import io.grpc.BindableService;
@@ -59,6 +60,7 @@ public final class LoopbackNode implements AutoCloseable {
                         address -> NettyChannelBuilder.forTarget(address)
                                 .usePlaintext()
                                 .build(),
+                        LoopbackNode::paced,
                         TimeSource.system(),
                         new Random(7),
                         new MetricRegistry(),
@@ -105,6 +107,13 @@ public final class LoopbackNode implements AutoCloseable {
         messaging.close();
         client.shutdownNow();
         peer.shutdownNow();
+    }
+
+    private static ManagedChannel paced(String address) {
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forTarget(address).usePlaintext().eventLoopGroup(THREADS);
+        return SocketBytes.paced(
+                builder, sockets -> builder.channelFactory(sockets::get).build());
     }
 
     private static Server serve(BindableService... services) {
