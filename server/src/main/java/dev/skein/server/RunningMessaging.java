@@ -78,7 +78,6 @@ final class RunningMessaging implements AutoCloseable {
                         audit,
                         replication,
                         locations,
-                        context.channels(),
                         context.channels()::paced,
                         context.time(),
                         new Random(context.random().nextLong()),

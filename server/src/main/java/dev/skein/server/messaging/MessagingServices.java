@@ -80,9 +80,7 @@ public final class MessagingServices implements AutoCloseable {
         shards = parts.locations.shards();
         var self = parts.self.node();
         channels = new PeerChannels(
-                node -> shards.addressOf(node).or(() -> parts.neighbours().gatewayAddress(node)),
-                parts.readChannelFactory,
-                parts.channelFactory);
+                node -> shards.addressOf(node).or(() -> parts.neighbours().gatewayAddress(node)), parts.channelFactory);
         calls = new PeerCalls(parts.locations, channels, loops.of(0)::schedule, parts.time);
         LeaderDirectory leaders = parts.locations.leaders();
         PublishMetrics metrics = new PublishMetrics(parts.metrics);
@@ -219,7 +217,6 @@ public final class MessagingServices implements AutoCloseable {
      * @param replication its replicas and the control state
      * @param locations where the other nodes, leaders and replicas are
      * @param channelFactory makes a channel to another node's {@code host:port}, without connecting yet; closed with this
-     * @param readChannelFactory the same for reads, whose responses may be large
      * @param time the clocks
      * @param random spreads retries and slots
      * @param metrics where to count
@@ -232,7 +229,6 @@ public final class MessagingServices implements AutoCloseable {
             Replication replication,
             Locations locations,
             Function<String, ManagedChannel> channelFactory,
-            Function<String, ManagedChannel> readChannelFactory,
             TimeSource time,
             RandomGenerator random,
             MetricRegistry metrics,

@@ -29,6 +29,9 @@ final class ReceiveWindow extends ChannelInboundHandlerAdapter {
 
     private static final double DECAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A longer pause means that the link is idle. It counts no further, so the window grows at any round trip. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Http2Connection connection;
     private double recentBytes;
     private long recentNanos = System.nanoTime();
@@ -54,7 +57,7 @@ final class ReceiveWindow extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         long now = System.nanoTime();
-        recentBytes *= Math.exp((recentNanos - now) / DECAY_NANOS);
+        recentBytes *= Math.exp(-Math.min(now - recentNanos, PAUSE_NANOS_MAX) / DECAY_NANOS);
         recentBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         recentNanos = now;
         context.fireChannelRead(message);

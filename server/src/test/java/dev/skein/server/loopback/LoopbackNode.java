@@ -57,9 +57,6 @@ public final class LoopbackNode implements AutoCloseable {
                         new RecordingAudit(),
                         replication,
                         new Locations(id, replication, new Silent(), TimeSource.system()),
-                        address -> NettyChannelBuilder.forTarget(address)
-                                .usePlaintext()
-                                .build(),
                         LoopbackNode::paced,
                         TimeSource.system(),
                         new Random(7),

@@ -56,7 +56,6 @@ public final class ManualLoop implements Loop, TimeSource {
                 replication,
                 new Locations(self, replication, new LoopbackNode.Silent(), this),
                 address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
-                address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
                 this,
                 new Random(5),
                 new MetricRegistry(),

@@ -96,7 +96,6 @@ final class SimulatedNode implements Replication, Neighbours {
                 this,
                 new Locations(id, this, this, time),
                 address -> network.channel(id.value(), fresh, address),
-                address -> network.channel(id.value(), fresh, address),
                 time,
                 new Random(random.nextLong()),
                 new MetricRegistry(),

@@ -14,7 +14,6 @@ public final class PeerChannels implements AutoCloseable {
 
     private final Function<NodeId, Optional<String>> addresses;
     private final Function<String, ManagedChannel> factory;
-    private final Function<String, ManagedChannel> separateFactory;
 
     /** Keyed by members of the cluster. */
     private final Map<NodeId, Peer> peers = new HashMap<>();
@@ -30,23 +29,13 @@ public final class PeerChannels implements AutoCloseable {
      * @param factory makes a channel for an address without connecting yet
      */
     public PeerChannels(Function<NodeId, Optional<String>> addresses, Function<String, ManagedChannel> factory) {
-        this(addresses, factory, factory);
-    }
-
-    /** The same, with another factory for {@link #separate} connections. */
-    public PeerChannels(
-            Function<NodeId, Optional<String>> addresses,
-            Function<String, ManagedChannel> factory,
-            Function<String, ManagedChannel> separateFactory) {
-        this(addresses, factory, separateFactory, new RoundTrips());
+        this(addresses, factory, new RoundTrips());
     }
 
     private PeerChannels(
             Function<NodeId, Optional<String>> addresses,
             Function<String, ManagedChannel> factory,
-            Function<String, ManagedChannel> separateFactory,
             RoundTrips roundTrips) {
-        this.separateFactory = separateFactory;
         this.roundTrips = roundTrips;
         this.addresses = addresses;
         this.factory = factory;
@@ -54,7 +43,7 @@ public final class PeerChannels implements AutoCloseable {
 
     /** Further connections to the same nodes. The caller closes them. */
     public PeerChannels separate() {
-        return new PeerChannels(addresses, separateFactory, separateFactory, roundTrips);
+        return new PeerChannels(addresses, factory, roundTrips);
     }
 
     /** Shared with the {@link #separate} connections. */
