@@ -334,6 +334,12 @@ class ReplicationNodeIT {
 
             cluster.node("us-a").drain(true);
 
+            // The count is also 0 for a moment if the node has only lost its leaderships, and may win them back.
+            eventually(
+                    "led by the others",
+                    () -> cluster.node("eu-a").leaderships()
+                                    + cluster.node("ap-a").leaderships()
+                            == 3);
             eventually("drained", () -> cluster.node("us-a").leaderships() == 0);
             assertEquals(1, serialOf(cluster, 1, "one"));
             assertFalse(cluster.leaderNode(SHARD).equals("us-a"));
