@@ -70,17 +70,6 @@ describe('links', { concurrency: true }, () => {
     assert.ok(link.downstream.bytes < COUNT * 4_000, `${link.downstream.bytes} bytes`);
   });
 
-  test('a full outbox of many channels leaves once, on one connection', async (t) => {
-    const link = await openLink(t);
-    const client = connect(t, 'ann', { ...link.options, transport: 'websocket' });
-    const channels = Array.from({ length: 160 }, (_, i) => `outbox.${i % 8}`);
-    const receipts = await Promise.all(channels.map((channel) => client.publish(channel, noise(4_000))));
-
-    assert.deepEqual(receipts.map(({ serial }) => serial), channels.map((_, i) => Math.floor(i / 8) + 1));
-    assert.equal(link.sessions[0].readyState, link.sessions[0].OPEN);
-    assert.equal(link.frames.join().split('skein.publish').length - 1, channels.length);
-  });
-
   test('a message in parts may contain their marks', async (t) => {
     const link = await openLink(t);
     const client = connect(t, 'ann', link.options);
@@ -158,4 +147,16 @@ describe('links', { concurrency: true }, () => {
 
     await assert.rejects(connect(t, 'ann', { ...link.options, token: 'wrong' }).publish('hall', 1), { code: 3_500 });
   });
+});
+
+// Its burst would delay the responses of the tests above.
+test('a full outbox of many channels leaves once, on one connection', async (t) => {
+  const link = await openLink(t);
+  const client = connect(t, 'ann', { ...link.options, transport: 'websocket' });
+  const channels = Array.from({ length: 160 }, (_, i) => `outbox.${i % 8}`);
+  const receipts = await Promise.all(channels.map((channel) => client.publish(channel, noise(4_000))));
+
+  assert.deepEqual(receipts.map(({ serial }) => serial), channels.map((_, i) => Math.floor(i / 8) + 1));
+  assert.equal(link.sessions[0].readyState, link.sessions[0].OPEN);
+  assert.equal(link.frames.join().split('skein.publish').length - 1, channels.length);
 });
