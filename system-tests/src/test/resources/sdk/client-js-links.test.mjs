@@ -78,7 +78,8 @@ describe('links', { concurrency: true }, () => {
     sent.forEach((data) => client.publish('marks', data));
     await eventually(() => messages.length === sent.length);
 
-    assert.deepEqual([dataOf(messages), link.sessions.length], [sent, 1]);
+    // A late response may open a standby, but a misread mark would end the first connection.
+    assert.deepEqual([dataOf(messages), link.sessions[0].readyState], [sent, link.sessions[0].OPEN]);
   });
 
   test('the plain SDK gets responses during a backlog at 100 kbit/s', async (t) => {
