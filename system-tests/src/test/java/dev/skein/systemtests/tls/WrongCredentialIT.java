@@ -1,7 +1,9 @@
 package dev.skein.systemtests.tls;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
@@ -47,6 +49,9 @@ class WrongCredentialIT {
                 nodes.text("us") + "  access: {rootKey: \"" + root + "\", tokens: {jwks: \"" + jwks + "\", audience: "
                         + Issuer.AUDIENCE + "}}\n  edge: {listen: \"127.0.0.1:0\"}\n",
                 "test.yaml"));
+        // Without namespaces the port opens before the first control state, and answers STARTING until then.
+        Caller unknown = new Caller(address, Credential.none(), "apikey nobody.secret");
+        eventually(() -> assertEquals(Outcome.UNAUTHENTICATED, unknown.call(AdminGrpc.getListNamespacesMethod())));
     }
 
     @AfterEach
