@@ -22,11 +22,11 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import dev.skein.core.NodeId;
 import dev.skein.replication.jraft.RaftPeers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -249,16 +249,16 @@ public final class GroupNode extends NodeImpl {
     public record Following(PeerId leader, long term, LogId last, List<PeerId> voters) {}
 
     /**
-     * Empty unless this is a voter that follows such a leader. Also empty while its configuration is changing or may be
+     * Empty unless this is a voter that follows a leader. Also empty while its configuration is changing or may be
      * out of date, and while somebody holds the node's lock.
      */
-    public Optional<Following> following(Predicate<PeerId> leaders) {
+    public Optional<Following> following() {
         if (!readLock.tryLock()) {
             return Optional.empty();
         }
         try {
             PeerId leader = getLeaderId();
-            if (getNodeState() != State.STATE_FOLLOWER || leader == null || !leaders.test(leader)) {
+            if (getNodeState() != State.STATE_FOLLOWER || leader == null) {
                 return Optional.empty();
             }
             List<PeerId> voters = getCurrentConf().getPeers();
@@ -267,6 +267,23 @@ public final class GroupNode extends NodeImpl {
                             && !JRaftFields.isInstalling(this)
                     ? Optional.of(new Following(leader, JRaftFields.term(this), JRaftFields.lastEntry(this), voters))
                     : Optional.empty();
+        } finally {
+            readLock.unlock();
+        }
+    }
+
+    /** The other voters, if this voter is in that term and knows no leader of it. Empty while the lock is held. */
+    public List<PeerId> otherVotersIfLeaderless(long term) {
+        if (!readLock.tryLock()) {
+            return List.of();
+        }
+        try {
+            PeerId leader = getLeaderId();
+            if (getNodeState() != State.STATE_FOLLOWER || leader != null || JRaftFields.term(this) != term) {
+                return List.of();
+            }
+            List<PeerId> voters = new ArrayList<>(getCurrentConf().getPeers());
+            return voters.remove(getNodeId().getPeerId()) ? voters : List.of();
         } finally {
             readLock.unlock();
         }

@@ -3,6 +3,7 @@ package dev.skein.replication.jraft.rpc;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.Suspicion;
@@ -31,6 +32,9 @@ import java.util.function.BooleanSupplier;
  * pre-vote, and the {@linkplain Witnesses successor} stands at once. One witness never suffices. This changes only when
  * an election starts: the vote itself is Raft's, and the election timers keep running as the fallback.
  *
+ * <p>A leader that can send but not receive is never silent. When it has stepped down for lack of a quorum, it tells the
+ * voters, who then suspect it.
+ *
  * <p>Runs on the links' timer and never blocks.
  */
 final class EarlyElections {
@@ -48,6 +52,9 @@ final class EarlyElections {
         final BooleanSupplier mayStand;
         final Witnesses witnesses = new Witnesses();
         long stoodInTerm = -1;
+
+        /** The last term whose leader has reported that it stepped down. */
+        long steppedDownTerm = -1;
 
         Replica(GroupNode node, LiveTiming timing, BooleanSupplier mayStand) {
             this.node = node;
@@ -85,26 +92,47 @@ final class EarlyElections {
     long check() {
         long now = setup.time().nanoTime();
         boolean anySuspect = false;
+        boolean anyUnanswered = false;
         long nextNanos = Long.MAX_VALUE;
         for (PeerLink link : peers.values()) {
             long untilNanos = link.detector().untilSuspectNanos(now, graceNanosMin.get());
             anySuspect |= untilNanos == 0 && link.detector().silentNanos(now) < SILENCE_NANOS_MAX;
+            anyUnanswered |= link.isUp() && link.isUnheard(now);
             nextNanos = untilNanos == 0 ? nextNanos : Math.min(nextNanos, untilNanos);
         }
         if (anySuspect) {
-            replicas.values().forEach(replica -> suspecting(replica, now).ifPresent(own -> {
-                report(replica, own);
-                standIfSuccessor(replica, own, now);
-            }));
+            replicas.values().forEach(replica -> reportIfSuspect(replica, now));
+        }
+        if (anyUnanswered) {
+            replicas.values().forEach(this::reportIfSteppedDown);
         }
         return nextNanos;
+    }
+
+    private void reportIfSuspect(Replica replica, long now) {
+        suspecting(replica, now).ifPresent(own -> {
+            report(replica, own);
+            standIfSuccessor(replica, own, now);
+        });
+    }
+
+    private void reportIfSteppedDown(Replica replica) {
+        long ledTerm = ((LinkedNodeOptions) replica.node.getOptions()).sendingTerm();
+        if (ledTerm > 0) {
+            for (PeerId voter : replica.node.otherVotersIfLeaderless(ledTerm)) {
+                tell(voter, replica, Suspicion.newBuilder().setTerm(ledTerm).setSteppedDown(true));
+            }
+        }
     }
 
     /** Takes another voter's report. */
     void reported(String group, PeerId witness, Suspicion report) {
         Replica replica = replicas.get(group);
-        if (replica != null) {
-            long now = setup.time().nanoTime();
+        long now = setup.time().nanoTime();
+        if (replica != null && report.getSteppedDown()) {
+            replica.steppedDownTerm = Math.max(replica.steppedDownTerm, report.getTerm());
+            reportIfSuspect(replica, now);
+        } else if (replica != null) {
             LogId last = new LogId(report.getLastIndex(), report.getLastTerm());
             replica.witnesses.add(witness, report.getTerm(), last, now);
             suspecting(replica, now).ifPresent(own -> standIfSuccessor(replica, own, now));
@@ -112,7 +140,10 @@ final class EarlyElections {
     }
 
     private Optional<Following> suspecting(Replica replica, long now) {
-        return replica.node.following(leader -> isSuspect(leader, replica, now) && replica.mayStand.getAsBoolean());
+        return replica.node
+                .following()
+                .filter(own -> own.term() == replica.steppedDownTerm || isSuspect(own.leader(), replica, now))
+                .filter(own -> replica.mayStand.getAsBoolean());
     }
 
     private boolean isSuspect(PeerId voter, Replica replica, long now) {
@@ -128,18 +159,22 @@ final class EarlyElections {
     }
 
     private void report(Replica replica, Following own) {
+        Suspicion.Builder report = Suspicion.newBuilder()
+                .setTerm(own.term())
+                .setLastIndex(own.last().getIndex())
+                .setLastTerm(own.last().getTerm());
         for (PeerId voter : own.voters()) {
-            PeerLink link = peers.get(RaftPeers.node(voter));
-            if (link != null && !voter.equals(own.leader())) {
-                Suspicion report = Suspicion.newBuilder()
-                        .setVoter(voter.toString())
-                        .setTerm(own.term())
-                        .setLastIndex(own.last().getIndex())
-                        .setLastTerm(own.last().getTerm())
-                        .build();
-                link.tell(new RaftMessage(LinkFrame.Kind.SUSPICION, replica.node.getGroupId(), report.toByteString())
-                        .frame(0));
+            if (!voter.equals(own.leader())) {
+                tell(voter, replica, report);
             }
+        }
+    }
+
+    private void tell(PeerId voter, Replica replica, Suspicion.Builder report) {
+        PeerLink link = peers.get(RaftPeers.node(voter));
+        if (link != null) {
+            ByteString body = report.setVoter(voter.toString()).build().toByteString();
+            link.tell(new RaftMessage(LinkFrame.Kind.SUSPICION, replica.node.getGroupId(), body).frame(0));
         }
     }
 

@@ -105,18 +105,41 @@ class EarlyElectionsIT {
                 () -> eu.replica("g").isLeader() || ap.replica("g").isLeader());
     }
 
+    @Test
+    void aLeaderThatCannotReceiveIsSucceededOnceItHasSteppedDown() {
+        // Its followers would tolerate a minute of silence, and it sends until its links time out.
+        LiveTiming hasty = LiveTiming.fixed(new RaftTiming(500, 200, 2));
+        nodes.group("g", member -> member == us ? hasty : timing(60_000), 5);
+        assertEquals(us, nodes.leader("g"));
+        awaitLeadersEntry();
+
+        for (LinkedNodes.Member follower : List.of(eu, ap)) {
+            us.wires.get(follower.id).dropResponses();
+            follower.wires.get(us.id).silence();
+        }
+
+        eventually("eu leads", () -> eu.replica("g").isLeader());
+    }
+
     private boolean expectsBeats(LinkedNodes.Member follower) {
         return follower.links.link(us.id).detector().untilSuspectNanos(System.nanoTime(), 0) != Long.MAX_VALUE;
     }
 
-    /** @param configuredMillis the election timeout before distance has lengthened it */
     private void start(int configuredMillis) {
-        ElectionTiming distant = new ElectionTiming(NEVER_MILLIS, 200, 0, Set.of(), List.of(us.id, eu.id, ap.id));
-        nodes.group(
-                "g", new LiveTiming(new RaftTiming(configuredMillis, 200, 2), () -> distant), configuredMillis / 250);
+        nodes.group("g", timing(configuredMillis), configuredMillis / 250);
         nodes.elect(us, "g");
+        awaitLeadersEntry();
+    }
+
+    /** @param configuredMillis the election timeout before distance has lengthened it */
+    private LiveTiming timing(int configuredMillis) {
+        ElectionTiming distant = new ElectionTiming(NEVER_MILLIS, 200, 0, Set.of(), List.of(us.id, eu.id, ap.id));
+        return new LiveTiming(new RaftTiming(configuredMillis, 200, 2), () -> distant);
+    }
+
+    private void awaitLeadersEntry() {
         eventually("all have the leader's entry", () -> nodes.members.stream()
-                .allMatch(member -> member.replica("g").getLastLogIndex() == 1));
+                .allMatch(member -> member.replica("g").getLastLogIndex() >= 1));
     }
 
     private static void between(LinkedNodes.Member one, LinkedNodes.Member other, Consumer<WireProxy> fault) {

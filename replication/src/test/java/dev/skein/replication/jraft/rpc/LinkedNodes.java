@@ -42,6 +42,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Several nodes with real links in one JVM; every ordered pair has a wire that can be cut. */
@@ -200,10 +201,15 @@ final class LinkedNodes implements AutoCloseable {
 
     /** The same with a timing whose election timeout may have grown since the start. */
     LinkedNodes group(String group, LiveTiming timing, int heartbeatFactor, PeerId... absent) {
+        return group(group, member -> timing, heartbeatFactor, absent);
+    }
+
+    LinkedNodes group(String group, Function<Member, LiveTiming> timings, int heartbeatFactor, PeerId... absent) {
         Configuration conf = new Configuration();
         members.forEach(m -> conf.addPeer(m.peer()));
         List.of(absent).forEach(conf::addPeer);
         for (Member member : members) {
+            LiveTiming timing = timings.apply(member);
             RecordingMachine machine = new RecordingMachine();
             LinkedNodeOptions options = new LinkedNodeOptions(member.links);
             options.setFsm(machine);

@@ -28,6 +28,7 @@ public final class WireProxy implements Closeable {
     private final AtomicLong carried = new AtomicLong();
     private volatile long bytesPerSecond;
     private boolean silent;
+    private volatile boolean dropsResponses;
     private volatile int lateMillis;
 
     public WireProxy(InetSocketAddress target) throws IOException {
@@ -52,6 +53,11 @@ public final class WireProxy implements Closeable {
 
     public synchronized void silence() {
         silent = true;
+    }
+
+    /** Bytes still reach the target, and none come back. This cannot be healed. */
+    void dropResponses() {
+        dropsResponses = true;
     }
 
     public synchronized void heal() {
@@ -100,14 +106,14 @@ public final class WireProxy implements Closeable {
             out.setTcpNoDelay(true);
             in.setTcpNoDelay(true);
             sockets.add(out);
-            thread(() -> pump(in, out));
-            pump(out, in);
+            thread(() -> pump(in, out, false));
+            pump(out, in, true);
         } catch (IOException | InterruptedException e) {
             closeQuietly(in);
         }
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, boolean responses) {
         byte[] buffer = new byte[64 << 10];
         try (from;
                 to) {
@@ -115,6 +121,9 @@ public final class WireProxy implements Closeable {
             OutputStream out = to.getOutputStream();
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 awaitWire();
+                if (responses && dropsResponses) {
+                    continue;
+                }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(lateMillis));
                 out.write(buffer, 0, n);
                 carried.addAndGet(n);
