@@ -34,6 +34,12 @@ public final class Heartbeat {
     /** Even a client that always has something to send pings this often, to report that it receives. */
     private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** The timeout grows by this many queue delays, up to the limit. A standby would only share the congested link. */
+    private static final int QUEUE_DELAYS = 4;
+
+    private static final long QUEUE_GRACE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+
+    private final QueueDelay queueDelay = new QueueDelay();
     private final Timers timers;
     private final Consumer<Ping> ping;
     private final Runnable overdue;
@@ -118,6 +124,11 @@ public final class Heartbeat {
         respondedNanos = heardNanos;
     }
 
+    /** The pong to a ping has arrived. */
+    void answered(long pongNonce) {
+        queueDelay.answered(pongNonce, timers.nanoTime());
+    }
+
     /** Whether a frame is the server's own heartbeat, which it also sends when it receives nothing from this client. */
     static boolean isUnprompted(ServerFrame frame) {
         return frame.hasPong()
@@ -152,6 +163,7 @@ public final class Heartbeat {
                 .setNonce(++nonce)
                 .setReceiving(sincePing.take())
                 .build());
+        queueDelay.pinged(nonce, now);
         awaitedNanos = awaitsResponse ? awaitedNanos : now;
         awaitsResponse = true;
         pingedNanos = now;
@@ -161,6 +173,12 @@ public final class Heartbeat {
     private long untilPingNanos(long now, boolean hurries) {
         long idleNanos = sentNanos + intervalNanos - now;
         return hurries && !awaitsResponse ? Math.min(idleNanos, respondedNanos + turnNanos - now) : idleNanos;
+    }
+
+    /** A delay below the interval is jitter, and must not slow a failover. */
+    private long queueGraceNanos() {
+        long delayNanos = queueDelay.nanos();
+        return delayNanos < intervalNanos ? 0 : Math.min(QUEUE_GRACE_NANOS_MAX, QUEUE_DELAYS * delayNanos);
     }
 
     private void turn() {
@@ -176,7 +194,7 @@ public final class Heartbeat {
             heard();
             progress.run();
         }
-        long leftNanos = heardNanos + intervalsMax * intervalNanos - now;
+        long leftNanos = heardNanos + intervalsMax * intervalNanos + queueGraceNanos() - now;
         if (leftNanos <= 0) {
             silent.run();
             return;

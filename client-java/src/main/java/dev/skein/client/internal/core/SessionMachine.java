@@ -194,6 +194,7 @@ public final class SessionMachine {
             heartbeat.heardUnprompted();
         } else {
             heartbeat.heard();
+            heartbeat.answered(frame.getPong().getNonce());
         }
         switch (frame.getFrameCase()) {
             case RECEIPTS -> publishes.answered(frame.getReceipts());

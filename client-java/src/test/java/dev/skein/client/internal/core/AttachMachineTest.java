@@ -235,6 +235,36 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void aStandbyTakesOverLaterOnACongestedLink() {
+        routes("us");
+        attachTo("us");
+        ScriptedLink congested = last();
+        answerNextPing(congested, Duration.ofMillis(10));
+        answerNextPing(congested, Duration.ofMillis(700));
+
+        clock.advance(Duration.ofSeconds(1));
+        welcome(last(), "us");
+        clock.advance(Duration.ofSeconds(3));
+        assertEquals(List.of("attached us:1"), seen);
+
+        clock.advance(Duration.ofMillis(500));
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
+    }
+
+    private void answerNextPing(ScriptedLink link, Duration after) {
+        long nonce = link.pings() + 1;
+        while (link.pings() < nonce) {
+            clock.advance(Duration.ofMillis(10));
+        }
+        clock.advance(after);
+        machine.frame(
+                link,
+                ServerFrame.newBuilder()
+                        .setPong(Pong.newBuilder().setNonce(nonce))
+                        .build());
+    }
+
+    @Test
     void bytesOfAnIncompleteFrameCountAsHeartbeatsButAProxysPingsDoNot() {
         routes("us", "eu");
         attachTo("us");
