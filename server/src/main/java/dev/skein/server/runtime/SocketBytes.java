@@ -1,6 +1,7 @@
 package dev.skein.server.runtime;
 
 import com.google.common.collect.MapMaker;
+import dev.skein.wire.ReceiveWindow;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -16,6 +17,9 @@ import java.util.function.Supplier;
 public final class SocketBytes {
     private static final Map<Channel, AtomicLong> RECEIVED =
             new MapMaker().weakKeys().makeMap();
+
+    /** The smallest window takes 1.3 s at 100 kbit/s. */
+    private static final ReceiveWindow WINDOW = new ReceiveWindow(16 << 10, 1 << 20);
 
     private SocketBytes() {}
 
@@ -46,17 +50,16 @@ public final class SocketBytes {
 
     private static final class CountingSocket extends NioSocketChannel {
         private final AtomicLong received;
-        private boolean needsWindow;
 
         CountingSocket(AtomicLong received, boolean paced) {
-            this.needsWindow = paced;
             this.received = received;
+            if (paced) {
+                WINDOW.addTo(this);
+            }
         }
 
         @Override
         protected int doReadBytes(ByteBuf into) throws Exception {
-            // gRPC has no hook for the end of its handshake.
-            needsWindow = needsWindow && !ReceiveWindow.install(pipeline());
             int bytes = super.doReadBytes(into);
             received.addAndGet(Math.max(0, bytes));
             return bytes;

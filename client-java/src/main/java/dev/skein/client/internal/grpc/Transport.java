@@ -1,6 +1,7 @@
 package dev.skein.client.internal.grpc;
 
 import dev.skein.client.ClientTls;
+import dev.skein.wire.ReceiveWindow;
 import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
@@ -8,11 +9,13 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.internal.DnsNameResolverProvider;
 import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -29,6 +32,9 @@ public final class Transport implements AutoCloseable {
 
     /** TCP retransmits an unanswered SYN ever more slowly; a new attempt notices the end of an outage sooner. */
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+    /** HTTP/2 renews a window when half is used. The smallest one thus delays no burst that TCP would send at once. */
+    private static final ReceiveWindow WINDOW = new ReceiveWindow(32 << 10, 4 << 20);
 
     static {
         // gRPC finds these through META-INF/services, which a fat jar may have overwritten or dropped.
@@ -67,13 +73,24 @@ public final class Transport implements AutoCloseable {
 
     /** A connection of its own, which the caller shuts down. It connects when it is first used. */
     ManagedChannel open(String endpoint) {
-        return open(endpoint, new ReceivedBytes());
+        return builder(endpoint).channelFactory(NioSocketChannel::new).build();
     }
 
+    /** The same for long-lived streams. Responses are paced, so that a large one delays the others little. */
     ManagedChannel open(String endpoint, ReceivedBytes received) {
+        return builder(endpoint)
+                .flowControlWindow(ReceiveWindow.INITIAL_BYTES)
+                .channelFactory(() -> {
+                    Channel socket = received.newSocket();
+                    WINDOW.addTo(socket);
+                    return socket;
+                })
+                .build();
+    }
+
+    private NettyChannelBuilder builder(String endpoint) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(eventLoop)
-                .channelFactory(received::newSocket)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .intercept(new ExplainedCalls(new ConnectionDiagnosis(endpoint, tlsSettings, proxy)))
                 .directExecutor()
@@ -86,7 +103,7 @@ public final class Transport implements AutoCloseable {
                 .setTargetAddress((InetSocketAddress) target)
                 .setProxyAddress(address)
                 .build()));
-        return builder.build();
+        return builder;
     }
 
     /** A connection that is kept for more requests to the same node. */

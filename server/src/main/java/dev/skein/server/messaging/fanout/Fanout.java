@@ -44,7 +44,7 @@ public final class Fanout implements AutoCloseable {
 
         StartResolver starts = new StartResolver(reads, clusterId);
         parts = new Subscription.Parts(tails, reads, starts, limits, new FanoutMetrics(registry, time));
-        patterns = new PatternSubscriptions(clusterId, shards, reads, parts.metrics());
+        patterns = new PatternSubscriptions(clusterId, shards, reads, parts.metrics(), time);
         registry.gauge("deliver.patternShards", () -> patterns::shardsFollowed);
         registry.gauge("deliver.ringBytes", () -> tails::ringBytes);
         registry.gauge("deliver.channels", () -> tails::size);

@@ -32,9 +32,6 @@ import java.util.stream.IntStream;
  */
 public final class PatternSubscription {
 
-    /** Each page reads the heads of its channels again, so small pages are expensive. */
-    private static final int PAGE_BYTES = 1 << 20;
-
     private static final int PAGES_IN_FLIGHT_MAX = 2;
 
     /** The long polls of all shards share this, down to {@link #POLL_BYTES_MIN} each. */
@@ -58,6 +55,7 @@ public final class PatternSubscription {
     private final PatternPosition[] positions;
     private final List<Shard> shards;
     private final int pollBytes;
+    private final PageSize pageSize = new PageSize();
     private final ArrayDeque<Shard> toPoll = new ArrayDeque<>();
     private final ArrayDeque<Shard> toPage = new ArrayDeque<>();
 
@@ -129,6 +127,9 @@ public final class PatternSubscription {
 
     /** Continues after the transport has become ready. */
     public void go() {
+        if (outlet.isReady()) {
+            pageSize.taken(node.time.nanoTime());
+        }
         while (!closed && !toPoll.isEmpty() && outlet.isReady()) {
             poll(toPoll.remove());
         }
@@ -145,7 +146,7 @@ public final class PatternSubscription {
     private void poll(Shard shard) {
         ScanShardRequest.Builder request = request(shard)
                 .setAfter(positions[shard.id.number()])
-                .setBytesMax(pollBytes)
+                .setBytesMax(Math.min(pollBytes, pageSize.bytes()))
                 .setSmall(true)
                 .setConfirm(shard.lastAtStart == UNKNOWN)
                 .setWaitMs(shard.caughtUp ? WAIT_MILLIS : 0);
@@ -156,7 +157,7 @@ public final class PatternSubscription {
         pagesInFlight++;
         call(
                 shard,
-                request(shard).setAfter(positions[shard.id.number()]).setBytesMax(PAGE_BYTES),
+                request(shard).setAfter(positions[shard.id.number()]).setBytesMax(pageSize.bytes()),
                 page -> {
                     pagesInFlight--;
                     received(shard, page);
@@ -173,6 +174,7 @@ public final class PatternSubscription {
         positions[shard.id.number()] = through;
         if (through.getShardSerial() != before.getShardSerial() || through.getEpoch() != before.getEpoch()) {
             node.metrics.delivered(shard.id, page.getMessages());
+            pageSize.sent(page.getEvents().size(), node.time.nanoTime());
             outlet.events(shard.id.number(), page.getEvents(), through);
         }
         if (shard.lastAtStart == UNKNOWN) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.TimeSource;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.PatternPosition;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
@@ -29,14 +30,17 @@ public final class PatternSubscriptions {
     final ShardMap shards;
     final ChannelReads reads;
     final FanoutMetrics metrics;
+    final TimeSource time;
 
     private final AtomicInteger followed = new AtomicInteger();
 
-    PatternSubscriptions(String clusterId, ShardMap shards, ChannelReads reads, FanoutMetrics metrics) {
+    PatternSubscriptions(
+            String clusterId, ShardMap shards, ChannelReads reads, FanoutMetrics metrics, TimeSource time) {
         this.clusterId = clusterId;
         this.shards = shards;
         this.reads = reads;
         this.metrics = metrics;
+        this.time = time;
     }
 
     /**
