@@ -8,7 +8,7 @@ import java.util.Optional;
  * Messages of one channel that one worker holds. In an ordered group a channel has one lease at a time. In an unordered
  * group a lease has one message.
  *
- * @param id positive, and unique among the leases of one {@link ShardWorker}
+ * @param id positive, and increasing among the leases of one {@link ShardWorker}
  * @param channel full name
  * @param deliveryCount of the first message: 1, plus its failed deliveries. It is 1 for the other messages
  * @param messages in order; serials skip messages that were deleted, superseded or have expired. Empty with a gap
@@ -31,6 +31,15 @@ public record Lease(
     /** The credit that the lease has used. */
     public int credit() {
         return Math.max(1, messages.size());
+    }
+
+    /** The size of its messages; at least 1. */
+    public long bytes() {
+        long bytes = 0;
+        for (LeasedMessage message : messages) {
+            bytes += message.encoded().size();
+        }
+        return Math.max(1, bytes);
     }
 
     /** The serial that acknowledges the whole lease. */

@@ -43,6 +43,15 @@ public interface ShardWorker {
     /** The lease time that the worker was told. Its leases stay this long if the group's are shortened. */
     void leaseAtLeast(Duration lease);
 
+    /**
+     * Paces the leases to the worker's link. After the first call, a lease's time begins only when it has arrived. The
+     * caller must therefore close the attachment if the link stalls.
+     *
+     * @param lease this one and all earlier ones have reached the worker; 0: none
+     * @param bytesLimit for the {@linkplain Lease#bytes bytes} of all leases so far. One message may exceed it
+     */
+    default void arrived(long lease, long bytesLimit) {}
+
     /** Lets a lease run for this long from now; zero: for the group's lease time. */
     void extend(long lease, Duration duration);
 

@@ -26,6 +26,14 @@ final class Attachment {
 
     long bytes;
 
+    /** Later leases are in transit, and do not expire. Unlimited for a worker that reports no arrivals. */
+    long arrivedLeaseId = Long.MAX_VALUE;
+
+    /** The size of all its leases so far, and how far its link lets that grow. */
+    long leasedBytes;
+
+    long leasedBytesLimit = Long.MAX_VALUE;
+
     /** How soon it last began to acknowledge a lease: 0 before its first lease, and the maximum until it does. */
     long responseNanos;
 
@@ -49,6 +57,15 @@ final class Attachment {
     }
 
     boolean canTake() {
-        return credit > 0 && bytes < DispatchLimits.WORKER_BYTES_MAX && suspendedUntilNanos == 0 && !closing;
+        return credit > 0
+                && bytes < DispatchLimits.WORKER_BYTES_MAX
+                && leasedBytes < leasedBytesLimit
+                && suspendedUntilNanos == 0
+                && !closing;
+    }
+
+    /** The next lease ends with the message that reaches this size. */
+    long leaseBytesMax() {
+        return Math.min(DispatchLimits.LEASE_BYTES_MAX, leasedBytesLimit - leasedBytes);
     }
 }

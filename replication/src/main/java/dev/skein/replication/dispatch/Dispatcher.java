@@ -320,7 +320,7 @@ final class Dispatcher {
         boolean ordered = host.spec().ordered();
         int size = ordered ? workers.leaseSize(worker, window.readyChannels() + 1) : 1;
         List<LeasedMessage> messages = new ArrayList<>();
-        List<Slot> slots = window.take(channel, Math.min(size, room), nowMillis, messages);
+        List<Slot> slots = window.take(channel, Math.min(size, room), worker.leaseBytesMax(), nowMillis, messages);
         channel.lagging = ordered && slots.size() == size && channel.hasWaiting();
         if (!slots.isEmpty()) {
             leases.grant(worker, slots, messages);

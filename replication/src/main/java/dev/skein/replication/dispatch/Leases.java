@@ -174,6 +174,19 @@ final class Leases {
         workers.resume(worker);
     }
 
+    /** See {@link ShardWorker#arrived}. */
+    void arrived(Attachment worker, long id, long bytesLimit) {
+        long through = Math.min(id, worker.lastLeaseId);
+        for (long each = through; each > worker.arrivedLeaseId; each--) {
+            HeldLease lease = worker.leases.get(each);
+            if (lease != null) {
+                lease.deadlineNanos = Math.max(lease.deadlineNanos, host.nanos() + leaseNanos(worker));
+            }
+        }
+        worker.arrivedLeaseId = Math.max(0, through);
+        workers.limitBytes(worker, bytesLimit);
+    }
+
     void reject(Attachment worker, long id, Duration delay, String reason) {
         HeldLease lease = worker.leases.remove(id);
         if (lease != null) {
@@ -271,6 +284,9 @@ final class Leases {
         List<Long> expired = new ArrayList<>();
         for (Iterator<HeldLease> leases = worker.leases.values().iterator(); leases.hasNext(); ) {
             HeldLease lease = leases.next();
+            if (now >= lease.deadlineNanos && lease.id > worker.arrivedLeaseId) {
+                lease.deadlineNanos = now + leaseNanos(worker);
+            }
             if (now >= lease.deadlineNanos) {
                 leases.remove();
                 fail(lease, lease.suspect ? Cause.INTERRUPTED_ALONE : Cause.INTERRUPTED, BACKOFF, "the lease expired");

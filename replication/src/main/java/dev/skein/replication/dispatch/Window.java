@@ -219,7 +219,7 @@ final class Window {
      * @param messages gets the contents of the returned slots
      * @return may be empty
      */
-    List<Slot> take(ChannelQueue channel, int max, long nowMillis, List<LeasedMessage> messages) {
+    List<Slot> take(ChannelQueue channel, int max, long bytesMax, long nowMillis, List<LeasedMessage> messages) {
         if (channel.waiting.isEmpty()) {
             catchUp(channel, isHalfFull() ? max : DispatchLimits.LEASE_MESSAGES_MAX);
             if (!isReady(channel)) {
@@ -228,7 +228,7 @@ final class Window {
         }
         List<Slot> slots = new ArrayList<>(Math.min(max, channel.waiting.size()));
         long bytes = 0;
-        while (slots.size() < max && bytes < DispatchLimits.LEASE_BYTES_MAX && !channel.waiting.isEmpty()) {
+        while (slots.size() < max && bytes < bytesMax && !channel.waiting.isEmpty()) {
             Slot slot = channel.waiting.remove();
             TailMessage reread = slot.encoded == null ? log.message(channel.name, slot.serial) : null;
             if (reread != null) {

@@ -76,6 +76,11 @@ final class WorkerHandle implements ShardWorker {
     }
 
     @Override
+    public void arrived(long lease, long bytesLimit) {
+        post(dispatcher -> dispatcher.leases().arrived(worker, lease, bytesLimit));
+    }
+
+    @Override
     public void extend(long lease, Duration duration) {
         post(dispatcher -> dispatcher.leases().extend(worker, lease, duration));
     }

@@ -85,6 +85,11 @@ final class Workers {
         offer(worker);
     }
 
+    void limitBytes(Attachment worker, long leasedBytesLimit) {
+        worker.leasedBytesLimit = leasedBytesLimit;
+        offer(worker);
+    }
+
     private void offer(Attachment worker) {
         if (!worker.queued && worker.canTake()) {
             worker.queued = true;
@@ -130,6 +135,7 @@ final class Workers {
             served.add(worker);
         }
         worker.unsent.add(lease);
+        worker.leasedBytes += lease.bytes();
         rotation.remove().queued = false;
         addCredit(worker, -lease.credit());
     }

@@ -224,6 +224,38 @@ class DispatcherTest {
     }
 
     @Test
+    void aLeasesTimeBeginsWhenItHasArrived() {
+        shard.define(group(true, 0));
+        TestWorker worker = shard.worker(10);
+        worker.link.arrived(0, 1 << 20);
+        shard.publish(1, "room");
+        shard.run(3 * LEASE_MILLIS + LEASE_MILLIS / 2);
+        Lease lease = worker.take();
+
+        worker.link.arrived(lease.id(), 1 << 20);
+        shard.run(LEASE_MILLIS - 200);
+        assertEquals(List.of(), worker.expired);
+        shard.run(400);
+        assertEquals(List.of(lease.id()), worker.expired);
+    }
+
+    @Test
+    void aWorkersLinkLimitsItsLeasesAndLeavesTheRestToOthers() {
+        shard.define(group(true, 0));
+        TestWorker slow = shard.worker(100);
+        slow.link.arrived(0, 1);
+        shard.publish(5, "room.a", "room.b", "room.c");
+        shard.settle();
+        assertEquals(List.of("room.a 1"), slow.held());
+
+        Lease first = slow.take();
+        slow.link.arrived(first.id(), first.bytes() + 1);
+        shard.settle();
+        assertEquals(List.of("room.b 1"), slow.held());
+        assertEquals(List.of("room.c 1-5"), shard.worker(100).held());
+    }
+
+    @Test
     void anExtensionAndAnAcknowledgementKeepALease() {
         TestWorker worker = workerWith(group(true, 0), 2);
         Lease lease = worker.take();

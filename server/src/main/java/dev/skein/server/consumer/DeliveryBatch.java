@@ -17,8 +17,8 @@ import java.util.List;
 
 /** The content of one {@code Deliveries} frame. Its messages stay encoded, and are copied only into the frame. */
 public final class DeliveryBatch {
-    /** A frame ends with the message that reaches this size. */
-    private static final int BYTES_MAX = 512 << 10;
+    /** Unless the worker needs smaller ones, a frame ends with the message that reaches this size. */
+    static final int BYTES_MAX = 512 << 10;
 
     private final long epoch;
     private final long generation;
@@ -34,13 +34,13 @@ public final class DeliveryBatch {
     }
 
     /** The frames for leases of one shard, whose deliveries have consecutive ids. */
-    static List<DeliveryBatch> of(int shard, long firstId, List<Lease> leases) {
+    static List<DeliveryBatch> of(int shard, long firstId, List<Lease> leases, int bytesMax) {
         List<DeliveryBatch> batches = new ArrayList<>();
         long id = firstId;
         for (Lease lease : leases) {
             ByteString[] contents = contents(lease, shard);
             for (int from = 0; from < contents.length; ) {
-                from = open(batches, lease).add(new Run(lease, id, contents, from));
+                from = open(batches, lease, bytesMax).add(new Run(lease, id, contents, from), bytesMax);
             }
             id += contents.length;
         }
@@ -95,9 +95,9 @@ public final class DeliveryBatch {
         return bytes;
     }
 
-    private static DeliveryBatch open(List<DeliveryBatch> batches, Lease lease) {
+    private static DeliveryBatch open(List<DeliveryBatch> batches, Lease lease, int bytesMax) {
         DeliveryBatch last = batches.isEmpty() ? null : batches.get(batches.size() - 1);
-        if (last == null || last.epoch != lease.epoch() || last.bytes >= BYTES_MAX) {
+        if (last == null || last.epoch != lease.epoch() || last.bytes >= bytesMax) {
             last = new DeliveryBatch(lease.epoch(), lease.generation());
             batches.add(last);
         }
@@ -105,12 +105,12 @@ public final class DeliveryBatch {
     }
 
     /** Extends a run until its lease ends or the frame is full, and returns where it ends. */
-    private int add(Run run) {
+    private int add(Run run, int bytesMax) {
         runs.add(run);
         do {
             bytes += delimitedSize(run.size(run.to++));
             count++;
-        } while (run.to < run.contents.length && bytes < BYTES_MAX);
+        } while (run.to < run.contents.length && bytes < bytesMax);
         return run.to;
     }
 

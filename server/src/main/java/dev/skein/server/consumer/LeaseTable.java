@@ -64,6 +64,11 @@ final class LeaseTable {
         return unansweredIds;
     }
 
+    /** The id of the last delivery so far; 0 before the first. */
+    long lastId() {
+        return nextId - 1;
+    }
+
     /** Adds new leases, and returns the id of their first delivery. */
     long add(Attachment from, List<Lease> leases) {
         long firstId = nextId;

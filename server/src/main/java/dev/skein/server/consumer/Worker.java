@@ -26,8 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,21 @@ public final class Worker {
         default boolean isReady() {
             return true;
         }
+
+        /** False makes deliveries wait, until {@link Worker#resume} is called. */
+        default boolean takesDeliveries() {
+            return true;
+        }
+
+        /** Whether it calls {@link Worker#received}. Otherwise, a delivery counts as received once it is passed on. */
+        default boolean confirmsReceipt() {
+            return false;
+        }
+
+        /** A batch ends with the message that reaches this size. */
+        default int batchBytesMax() {
+            return DeliveryBatch.BYTES_MAX;
+        }
     }
 
     private final ConsumerGroups node;
@@ -78,6 +95,7 @@ public final class Worker {
     private final List<Slot> slots = new ArrayList<>();
     private final CreditPool credit;
     private final LeaseTable leases;
+    private final LeaseTransit<Slot> transit;
 
     /**
      * What the table has for the listener. It is passed on between tasks, so the listener never re-enters the table.
@@ -101,6 +119,8 @@ public final class Worker {
         this.suspectsDueNanos = node.time().nanoTime();
         shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
         this.credit = new CreditPool(shards.size(), new CreditSender());
+        this.transit =
+                new LeaseTransit<>(listener.confirmsReceipt(), node.time().nanoTime());
         this.leases = new LeaseTable(
                 settled -> outbox.add(() -> listener.settled(settled)),
                 revoked -> outbox.add(() -> listener.revoked(revoked)));
@@ -120,8 +140,23 @@ public final class Worker {
     /** Drops the unused credit. Deliveries that are on their way still arrive. */
     public void withdrawCredit() {
         if (!closed) {
+            slots.forEach(slot -> slot.releaseWaiting(lease -> true));
             credit.withdraw();
         }
+    }
+
+    /** The deliveries through this id have reached the worker. Returns whether that is news. */
+    public boolean received(long id) {
+        boolean news = !closed && transit.confirm(id, node.time().nanoTime());
+        if (news && transit.hasWaiting()) {
+            resume();
+        }
+        return news;
+    }
+
+    /** Whether deliveries have left that the worker has not confirmed as {@linkplain #received received}. */
+    public boolean hasUnconfirmed() {
+        return transit.hasUnconfirmed();
     }
 
     /** Acknowledges, rejects, releases and extends. An invalid frame ends the worker. */
@@ -164,7 +199,7 @@ public final class Worker {
         return leases.unanswered() >= IN_FLIGHT_MAX || leases.unansweredIds() >= 4 * IN_FLIGHT_MAX;
     }
 
-    /** Distributes credit soon. Call it when the listener is ready again. */
+    /** Sends the leases that wait, and distributes credit, soon. Call it when the listener is ready again. */
     public void resume() {
         if (!distributing) {
             distributing = true;
@@ -210,6 +245,7 @@ public final class Worker {
                 leases.blameSuspect();
             }
             for (Slot slot : slots) {
+                slot.releaseWaiting(lease -> true);
                 if (slot.attachment != null) {
                     slot.attachment.leader.close(failed);
                 }
@@ -217,9 +253,18 @@ public final class Worker {
         }
     }
 
+    private void sendWaiting() {
+        long now = node.time().nanoTime();
+        boolean more = true;
+        while (more && !closed && listener.takesDeliveries()) {
+            more = transit.sendNext(Slot::send, now);
+        }
+    }
+
     private void distribute() {
         distributing = false;
-        if (!listener.isReady()) {
+        sendWaiting();
+        if (closed || !listener.isReady() || transit.hasWaiting()) {
             return;
         }
         int limit = (int) Math.min(IN_FLIGHT_MAX, Math.max(1, IN_FLIGHT_BYTES_MAX / messageBytes));
@@ -285,6 +330,7 @@ public final class Worker {
         private final int number;
         private final ShardId shard;
         private LeaseTable.@Nullable Attachment attachment;
+        private LeaseTransit.@Nullable Source<Slot> source;
         private Optional<NodeId> target = Optional.empty();
         private long retryMillis = RETRY_MILLIS_MIN;
 
@@ -298,13 +344,18 @@ public final class Worker {
             handle(() -> {
                 retryMillis = RETRY_MILLIS_MIN;
                 current().leader.leaseAtLeast(Duration.ofMillis(group.getSpec().getLeaseMs()));
+                source = new LeaseTransit.Source<>(
+                        this, current().leader, node.time().nanoTime());
                 credit.attached(number);
             });
         }
 
         @Override
         public void leased(List<Lease> granted) {
-            handle(() -> deliver(withOneSuspect(granted)));
+            handle(() -> {
+                transit.add(Objects.requireNonNull(source), granted);
+                sendWaiting();
+            });
         }
 
         @Override
@@ -314,12 +365,17 @@ public final class Worker {
 
         @Override
         public void expired(List<Long> ids) {
-            handle(() -> leases.expired(current(), ids));
+            handle(() -> {
+                Set<Long> expired = Set.copyOf(ids);
+                releaseWaiting(lease -> expired.contains(lease.id()));
+                leases.expired(current(), ids);
+            });
         }
 
         @Override
         public void removed(long lease, List<Long> serials) {
             handle(() -> {
+                releaseWaiting(waiting -> waiting.id() == lease);
                 List<Long> ids = leases.ids(current(), lease, serials);
                 if (!ids.isEmpty()) {
                     listener.removed(ids);
@@ -360,6 +416,21 @@ public final class Worker {
             }
         }
 
+        /** Hands back leases that the worker has not been sent. This uses no attempt. */
+        private void releaseWaiting(Predicate<Lease> which) {
+            if (source != null) {
+                for (Lease lease : transit.drop(source, which)) {
+                    current().leader.release(lease.id(), Duration.ZERO);
+                    credit.returned(number, lease.credit());
+                }
+            }
+        }
+
+        private long send(List<Lease> granted) {
+            deliver(withOneSuspect(granted));
+            return leases.lastId();
+        }
+
         /** Hands back the leases that would give the worker a second {@linkplain Lease#suspect suspect}. */
         private List<Lease> withOneSuspect(List<Lease> granted) {
             List<Lease> kept = new ArrayList<>(granted.size());
@@ -385,8 +456,8 @@ public final class Worker {
                 fail(deleted());
                 return;
             }
-            List<DeliveryBatch> batches = DeliveryBatch.of(shard.number(), leases.add(current(), granted), granted);
-            for (DeliveryBatch batch : batches) {
+            long firstId = leases.add(current(), granted);
+            for (DeliveryBatch batch : DeliveryBatch.of(shard.number(), firstId, granted, listener.batchBytesMax())) {
                 credit.used(number, batch.count());
                 // Follows larger messages at once, and smaller ones gradually.
                 messageBytes = Math.max(batch.bytes() / batch.count(), messageBytes - messageBytes / 8);
@@ -398,6 +469,10 @@ public final class Worker {
         }
 
         private void detached(Error error) {
+            if (source != null) {
+                transit.ended(source);
+                source = null;
+            }
             leases.ended(current());
             credit.detached(number);
             attachment = null;

@@ -53,12 +53,17 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     private @Nullable Worker worker;
     private long silenceNanosMax;
     private long lastHeardNanos;
+
+    /** When the worker last had no delivery to confirm, or reported progress. */
+    private long lastReceivedNanos;
+
     private long responseBytesAhead;
 
     /** Frames that were handled, and in whose place no others have been requested. */
     private int framesHandled;
 
     private int unansweredSettles;
+    private boolean confirmsReceipt;
     private boolean finishing;
     private boolean redirected;
 
@@ -66,6 +71,7 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
         super(admission);
         this.groups = groups;
         this.lastHeardNanos = openedNanos();
+        this.lastReceivedNanos = openedNanos();
         // Until the group's lease time is known.
         this.silenceNanosMax = parts.limits().stallNanosMax();
     }
@@ -87,10 +93,12 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
         }
         lastHeardNanos = parts.time().nanoTime();
         if (worker != null) {
+            noteProgress(worker, frame);
             handle(worker, frame);
             framesHandled++;
             requestFrames();
         } else if (frame.hasJoin()) {
+            confirmsReceipt = frame.getJoin().getConfirmsReceipt();
             join(frame.getJoin(), JOIN_ATTEMPTS);
         } else {
             violation("first frame", frame.getFrameCase(), "JOIN");
@@ -116,6 +124,7 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
 
     void ready() {
         if (!ended && transport.isReady()) {
+            lastReadyNanos = parts.time().nanoTime();
             responseBytesAhead = 0;
             requestFrames();
             if (worker != null) {
@@ -136,6 +145,9 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
         if (late || finishing || isBackedUp()) {
             lastHeardNanos = now;
         }
+        if (late || finishing || worker == null || worker.isBackedUp() || !worker.hasUnconfirmed()) {
+            lastReceivedNanos = now;
+        }
         Error credentialProblem = caller == null ? null : caller.problem();
         if (credentialProblem != null) {
             fail(credentialProblem);
@@ -143,6 +155,10 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             abandon(silent(now - lastHeardNanos));
         } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
             abandon(parts.limits().slowConsumer(now - lastReadyNanos));
+        } else if (now - lastReceivedNanos
+                > Math.max(silenceNanosMax, parts.limits().stallNanosMax())) {
+            // Leases in transit do not expire, so this limit replaces their time.
+            abandon(parts.limits().slowConsumer(now - lastReceivedNanos));
         } else if (worker != null
                 && ready
                 && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
@@ -176,6 +192,22 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     @Override
     public boolean isReady() {
         return !finishing && !redirected && transport.isReady();
+    }
+
+    @Override
+    public boolean takesDeliveries() {
+        return transport.isReady();
+    }
+
+    @Override
+    public boolean confirmsReceipt() {
+        return confirmsReceipt;
+    }
+
+    /** A worker of an earlier release counts only complete frames as heartbeats. */
+    @Override
+    public int batchBytesMax() {
+        return confirmsReceipt ? Worker.Listener.super.batchBytesMax() : SubscriptionFrames.SMALL_FRAME_BYTES;
     }
 
     @Override
@@ -274,6 +306,13 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
                 .setCredentialExpiresInMs(caller == null ? 0 : caller.expiresInMillis())
                 .setInFlightMax(Worker.IN_FLIGHT_MAX)
                 .build();
+    }
+
+    private void noteProgress(Worker joined, ConsumeRequest frame) {
+        if (joined.received(frame.getReceived()) || frame.getPing().getReceiving()) {
+            lastReceivedNanos = lastHeardNanos;
+            lastReadyNanos = lastHeardNanos;
+        }
     }
 
     private void handle(Worker joined, ConsumeRequest frame) {

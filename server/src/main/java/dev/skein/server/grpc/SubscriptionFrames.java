@@ -22,7 +22,7 @@ final class SubscriptionFrames {
     static final int WAITING_MAX = 4_096;
 
     /** Crosses a link of 100 kbit/s within a heartbeat timeout. */
-    private static final int SMALL_FRAME_BYTES = 8 << 10;
+    static final int SMALL_FRAME_BYTES = 8 << 10;
 
     /** More than a client's pings and demand in one tick. */
     private static final int UPLOAD_BYTES_MIN = 1 << 10;

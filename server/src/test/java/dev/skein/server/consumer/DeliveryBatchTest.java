@@ -42,7 +42,7 @@ class DeliveryBatchTest {
                 .build();
         assertEquals(
                 List.of(expected),
-                DeliveryBatch.of(5, 127, leases).stream()
+                DeliveryBatch.of(5, 127, leases, DeliveryBatch.BYTES_MAX).stream()
                         .map(DeliveryBatch::toProto)
                         .toList());
     }
@@ -54,7 +54,7 @@ class DeliveryBatchTest {
 
         assertEquals(
                 List.of(2, 1, 1),
-                DeliveryBatch.of(0, 1, leases).stream()
+                DeliveryBatch.of(0, 1, leases, DeliveryBatch.BYTES_MAX).stream()
                         .map(batch -> batch.toProto().getDeliveriesCount())
                         .toList());
     }

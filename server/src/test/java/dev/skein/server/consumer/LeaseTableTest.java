@@ -9,9 +9,7 @@ import dev.skein.replication.consumer.Ack;
 import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.Lease;
 import dev.skein.replication.consumer.LeasedMessage;
-import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.wire.Errors;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +27,8 @@ class LeaseTableTest {
                             .map(failure -> Errors.shortName(failure.getError().getReason()) + failure.getIdsList())
                             .toList()),
             revoked -> events.add("revoked" + revoked.getIdsList()));
-    private final LeaseTable.Attachment a = new LeaseTable.Attachment(new Leader("a"));
-    private final LeaseTable.Attachment b = new LeaseTable.Attachment(new Leader("b"));
+    private final LeaseTable.Attachment a = new LeaseTable.Attachment(new RecordingLeader("a", events));
+    private final LeaseTable.Attachment b = new LeaseTable.Attachment(new RecordingLeader("b", events));
 
     /** Both leaders use the lease id 7. Deliveries 1 to 4 are from a, and 5 and 6 from b. */
     @BeforeEach
@@ -126,59 +124,5 @@ class LeaseTableTest {
                 .mapToObj(serial -> new LeasedMessage(serial, 0, ByteString.EMPTY))
                 .toList();
         return new Lease(7, "chat:room", 1, 1, messages, Optional.empty(), 0, false);
-    }
-
-    /** Records what reaches a shard's leader. */
-    private final class Leader implements ShardWorker {
-        private final String name;
-
-        Leader(String name) {
-            this.name = name;
-        }
-
-        @Override
-        public void credit(int messages) {
-            events.add(name + " credit");
-        }
-
-        @Override
-        public void recallCredit(int messages) {
-            events.add(name + " recall");
-        }
-
-        @Override
-        public void acknowledge(List<Ack> acks) {
-            acks.forEach(ack -> events.add(name + " ack " + ack.lease() + ":" + ack.throughSerial()));
-        }
-
-        @Override
-        public void reject(long lease, Duration delay, String reason) {
-            events.add(name + " reject " + lease + " after " + delay.toMillis());
-        }
-
-        @Override
-        public void release(long lease, Duration delay) {
-            events.add(name + " release " + lease);
-        }
-
-        @Override
-        public void retryWaiting() {
-            events.add(name + " retry");
-        }
-
-        @Override
-        public void leaseAtLeast(Duration lease) {
-            events.add(name + " lease");
-        }
-
-        @Override
-        public void extend(long lease, Duration duration) {
-            events.add(name + " extend " + lease);
-        }
-
-        @Override
-        public void close(boolean failed) {
-            events.add(name + " close");
-        }
     }
 }

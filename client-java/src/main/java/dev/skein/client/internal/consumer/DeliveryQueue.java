@@ -262,11 +262,14 @@ final class DeliveryQueue {
     /** Releases the stream's deliveries that have waited too long, and extends the leases that are still needed. */
     synchronized void maintain(StreamLeases stream) {
         long now = clock.getAsLong();
+        stream.staleNanos = stream.freshUntilNanos - now > 0 ? stream.staleNanos : now;
         for (Lease lease : stream.held()) {
             if (lease.state == State.WAITING && now - lease.sinceNanos >= DETACH_NANOS) {
                 lease.detachFromFrame();
             }
-            if (lease.state == State.WAITING && now - lease.sinceNanos >= WAIT_NANOS_MAX && isIndependent(lease)) {
+            // A delivery that has waited for a slow link would only have to cross it again.
+            long waitedNanos = Math.min(now - lease.sinceNanos, now - stream.staleNanos);
+            if (lease.state == State.WAITING && waitedNanos >= WAIT_NANOS_MAX && isIndependent(lease)) {
                 ready.remove(lease);
                 release(lease);
             } else if (now - lease.extendedNanos >= stream.leaseNanos / EXTENSIONS_PER_LEASE && isNeeded(lease, now)) {

@@ -69,7 +69,11 @@ final class RunningWorker implements Worker {
         this.queue = new DeliveryQueue(options, context.timers()::nanoTime);
         this.executor = options.executor().orElseGet(() -> threads(group, options.concurrency()));
         String name = options.name().isEmpty() ? defaultName(context) : options.name();
-        JoinGroup join = JoinGroup.newBuilder().setGroup(group).setWorker(name).build();
+        JoinGroup join = JoinGroup.newBuilder()
+                .setGroup(group)
+                .setWorker(name)
+                .setConfirmsReceipt(true)
+                .build();
         this.connection = new WorkerConnection(this, context, queue, join);
     }
 

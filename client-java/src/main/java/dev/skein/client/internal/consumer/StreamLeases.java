@@ -25,7 +25,11 @@ final class StreamLeases {
     /** From this time on, revocations may be waiting unread, so the handler gets no delivery until it is renewed. */
     long freshUntilNanos;
 
-    StreamLeases(GroupJoined joined, long freshUntilNanos) {
+    /** When it was last seen not to be fresh, or began. */
+    long staleNanos;
+
+    StreamLeases(GroupJoined joined, long freshUntilNanos, long nowNanos) {
+        this.staleNanos = nowNanos;
         this.freshUntilNanos = freshUntilNanos;
         this.groupId = joined.getGroupId();
         this.ordered = !joined.getUnordered();

@@ -16,6 +16,7 @@ import dev.skein.proto.client.v1.JoinGroup;
 import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.Pong;
 import dev.skein.proto.client.v1.Refresh;
+import dev.skein.wire.ByteProgress;
 import dev.skein.wire.StreamFreshness;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,9 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
 
     /** A stall is noticed this long after its start at the latest, plus a round trip and its jitter. */
     private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Fewer bytes of deliveries are reported with the next frame that is due anyway. The node's window is larger. */
+    private static final int REPORT_BYTES = 4 << 10;
 
     /** Stands for a frame whose deliveries were read separately. */
     private static final ConsumeResponse DELIVERIES = ConsumeResponse.newBuilder()
@@ -42,10 +46,13 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     private final StreamLink<ConsumeRequest> link;
     private final Timers.Timer joinDeadline;
     private final StreamFreshness freshness;
+    private final ByteProgress sincePing;
     private @Nullable Joined joined;
     private long pingedNanos;
     private long pings;
     private long credit;
+    private long lastDeliveryId;
+    private long unreportedBytes;
     private boolean draining;
 
     /** The node has missed its heartbeats on this stream, but not on the session. */
@@ -77,6 +84,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         this.pingedNanos = timers.nanoTime();
         this.freshness = new StreamFreshness(PING_NANOS, pingedNanos);
         this.link = context.streams().open(endpoint, this);
+        this.sincePing = new ByteProgress(link::receivedBytes);
         this.joinDeadline = timers.in(
                 JOIN_TIMEOUT,
                 () -> abort(new SkeinException(Reason.UNAVAILABLE, endpoint + ": no response to the join", false)));
@@ -91,6 +99,10 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     public void frame(byte[] frame) {
         try {
             List<Lease> delivered = joined == null ? List.of() : DeliveriesReader.read(frame, joined.leases);
+            if (!delivered.isEmpty()) {
+                lastDeliveryId = delivered.get(delivered.size() - 1).id;
+                unreportedBytes += frame.length;
+            }
             receive(delivered.isEmpty() ? ConsumeResponse.parseFrom(frame) : DELIVERIES, delivered);
         } catch (InvalidProtocolBufferException malformed) {
             abort(new SkeinException(Reason.INTERNAL, endpoint + ": the node sent a malformed frame", false));
@@ -136,13 +148,15 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         if (joined != null) {
             pingedNanos = timers.nanoTime();
             freshness.pinged(pingedNanos);
-            send(joined, ConsumeRequest.newBuilder().setPing(Ping.newBuilder().setNonce(++pings)));
+            Ping.Builder ping = Ping.newBuilder().setNonce(++pings).setReceiving(sincePing.take());
+            send(joined, ConsumeRequest.newBuilder().setPing(ping));
         }
     }
 
     private void join(GroupJoined frame) {
         joinDeadline.cancel();
-        joined = new Joined(frame, new StreamLeases(frame, freshness.freshUntilNanos()), heartbeat(frame));
+        joined = new Joined(
+                frame, new StreamLeases(frame, freshness.freshUntilNanos(), timers.nanoTime()), heartbeat(frame));
         owner.joined(this, frame);
     }
 
@@ -181,6 +195,9 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
             grantCredit(stream);
             if (timers.nanoTime() - pingedNanos >= PING_NANOS || freshness.needsPing(timers.nanoTime())) {
                 ping();
+            }
+            if (unreportedBytes >= REPORT_BYTES && mayReport()) {
+                send(stream, ConsumeRequest.newBuilder().setCredit(Credit.getDefaultInstance()));
             }
         } else if (queue.isDrained(stream.leases)) {
             link.finish();
@@ -257,7 +274,16 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     }
 
     private void send(Joined stream, ConsumeRequest.Builder frame) {
+        if (unreportedBytes > 0 && mayReport()) {
+            unreportedBytes = 0;
+            frame.setReceived(lastDeliveryId);
+        }
         stream.heartbeat.sent();
         link.send(frame.build());
+    }
+
+    /** A report brings more deliveries. Pongs would be late behind them again, and the handler would never start. */
+    private boolean mayReport() {
+        return draining || freshness.isFresh(timers.nanoTime());
     }
 }

@@ -118,6 +118,7 @@ final class ScriptedWorker {
         final Events<byte[]> events;
         final List<Settle> settles = new ArrayList<>();
         long credit;
+        long received;
         boolean finished;
         boolean closed;
         private long lastId;
@@ -179,6 +180,7 @@ final class ScriptedWorker {
 
         @Override
         public void send(ConsumeRequest frame) {
+            received = Math.max(received, frame.getReceived());
             if (frame.hasPing()) {
                 pings.add(frame.getPing().getNonce());
             }

@@ -183,6 +183,37 @@ class WorkerTest {
     }
 
     @Test
+    void reportsDeliveriesOnlyOnceItsPongsAreOnTime() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+        test.passSilently(Duration.ofSeconds(1));
+        test.stream().deliver("a1", "b1");
+        test.passSilently(Duration.ofMillis(300));
+        assertEquals(0, test.stream().received);
+
+        test.stream().answerPings();
+
+        assertEquals(List.of("a1", "b1"), test.handled());
+        assertEquals(2, test.stream().received);
+    }
+
+    @Test
+    void keepsADeliveryThatWaitsForASlowLink() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+        test.passSilently(Duration.ofSeconds(1));
+        for (char channel = 'a'; channel <= 'h'; channel++) {
+            test.stream().deliver(channel + "1");
+            test.passSilently(Duration.ofSeconds(1));
+        }
+
+        test.stream().confirm();
+        test.stream().confirm();
+        test.stream().answerPings();
+
+        assertEquals(List.of(), test.stream().sent(Settle::getReleaseList));
+        assertEquals(8, test.handled().size());
+    }
+
+    @Test
     void aDeliveryAfterAQuietSpellWaitsForNoRoundTrip() {
         ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
         for (int serial = 1; serial <= 20; serial++) {

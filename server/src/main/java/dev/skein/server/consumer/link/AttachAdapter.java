@@ -107,6 +107,9 @@ final class AttachAdapter implements StreamObserver<WorkerCommands> {
             case RELEASE -> worker.release(command.getRelease(), Duration.ofMillis(command.getReleaseDelayMs()));
             case RETRY_WAITING -> worker.retryWaiting();
             case LEASE_MIN_MS -> worker.leaseAtLeast(Duration.ofMillis(command.getLeaseMinMs()));
+            case ARRIVED ->
+                worker.arrived(
+                        command.getArrived().getThrough(), command.getArrived().getBytesLimit());
             case EXTEND ->
                 worker.extend(
                         command.getExtend().getLease(),

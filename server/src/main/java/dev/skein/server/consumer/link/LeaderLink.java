@@ -4,6 +4,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.ArrivedLeases;
 import dev.skein.proto.node.v1.AttachWorker;
 import dev.skein.proto.node.v1.EndLease;
 import dev.skein.proto.node.v1.ExtendLease;
@@ -47,7 +48,7 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
     private final FrameBuffer<WorkerCommand> commands;
     private final Map<Long, WorkerListener> listeners = new HashMap<>();
 
-    /** By attachment: leases that wait, and the events behind them. The worker's credit limits them. */
+    /** By attachment: leases that wait, and the events behind them. The {@code arrived} window limits them. */
     private final Map<Long, List<WorkerEvent>> held = new LinkedHashMap<>();
 
     private long lastAttachment;
@@ -237,6 +238,12 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         @Override
         public void leaseAtLeast(Duration lease) {
             send(WorkerCommand.newBuilder().setLeaseMinMs(lease.toMillis()));
+        }
+
+        @Override
+        public void arrived(long lease, long bytesLimit) {
+            send(WorkerCommand.newBuilder()
+                    .setArrived(ArrivedLeases.newBuilder().setThrough(lease).setBytesLimit(bytesLimit)));
         }
 
         @Override

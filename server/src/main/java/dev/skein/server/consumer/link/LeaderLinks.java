@@ -10,17 +10,26 @@ import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.ManagedChannel;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Reaches the consumer groups of a shard at a given node, which may be this one. Thread-safe; never blocks. */
 public final class LeaderLinks {
+    /**
+     * Streams to one node. A group has one of its own, so that HTTP/2 interleaves its leases with another group's
+     * backlog. Each costs two heartbeats a second. Reached: further groups share them.
+     */
+    private static final int LINKS_PER_NODE_MAX = 32;
+
+    private record Key(NodeId node, String group) {}
+
     private final NodeId self;
     private final LocalShards local;
     private final PeerChannels channels;
     private final Loops loops;
     private final TimeSource time;
-    private final Map<NodeId, LeaderLink> links = new HashMap<>();
+    private final Map<Key, LeaderLink> links = new HashMap<>();
 
     public LeaderLinks(NodeId self, LocalShards local, PeerChannels channels, Loops loops, TimeSource time) {
         this.self = self;
@@ -42,12 +51,23 @@ public final class LeaderLinks {
                 .setGroup(group)
                 .setWorker(worker)
                 .build();
-        return channels.to(node).flatMap(channel -> link(node, channel).attach(request, listener));
+        return channels.to(node).flatMap(channel -> link(node, group, channel).attach(request, listener));
     }
 
-    private synchronized LeaderLink link(NodeId node, ManagedChannel channel) {
+    private synchronized LeaderLink link(NodeId node, String group, ManagedChannel channel) {
         links.values().removeIf(LeaderLink::isClosed);
         return links.computeIfAbsent(
-                node, key -> new LeaderLink(node, channel, loops.of(node.hashCode()), time, channels.roundTrips()));
+                keyOf(node, group),
+                key -> new LeaderLink(node, channel, loops.of(node.hashCode()), time, channels.roundTrips()));
+    }
+
+    private Key keyOf(NodeId node, String group) {
+        Key own = new Key(node, group);
+        if (links.containsKey(own)) {
+            return own;
+        }
+        List<Key> open =
+                links.keySet().stream().filter(key -> key.node.equals(node)).toList();
+        return open.size() < LINKS_PER_NODE_MAX ? own : open.get(Math.floorMod(group.hashCode(), open.size()));
     }
 }

@@ -1,0 +1,154 @@
+package dev.skein.server.consumer;
+
+import dev.skein.replication.consumer.Lease;
+import dev.skein.replication.consumer.ShardWorker;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Paces leases from the shards' leaders to one worker. It reads no clock. Owned by the worker's loop.
+ *
+ * <p>Each leader grants one {@link TransitWindow} beyond what has reached the worker, whichever link on the way is the
+ * slowest, and starts a lease's time when it has arrived. Every shard may exceed its window by a message. So leases
+ * also wait here, behind a window for the whole worker, where heartbeats and responses can overtake them.
+ *
+ * @param <S> the caller's name for a source
+ */
+final class LeaseTransit<S> {
+    private final TransitWindow window;
+    private final Deque<Batch<S>> waiting = new ArrayDeque<>();
+    private final Deque<Batch<S>> sent = new ArrayDeque<>();
+    private long sentBytes;
+    private long confirmedDelivery;
+
+    /** One attachment to a leader. */
+    static final class Source<S> {
+        final S name;
+        private final ShardWorker leader;
+        private final TransitWindow window;
+        private long arrivedBytes;
+        private boolean ended;
+
+        /** Gives the leader its first window. */
+        Source(S name, ShardWorker leader, long nowNanos) {
+            this.name = name;
+            this.leader = leader;
+            this.window = new TransitWindow(nowNanos);
+            leader.arrived(0, window.bytes(nowNanos));
+        }
+
+        private void arrived(Batch<S> batch, long nowNanos) {
+            arrivedBytes += batch.grantedBytes;
+            window.arrived(batch.sentBytes, nowNanos);
+            if (!ended) {
+                leader.arrived(batch.lastLease, arrivedBytes + window.bytes(nowNanos));
+            }
+        }
+    }
+
+    /** The leases that a leader has granted together. */
+    private static final class Batch<S> {
+        final Source<S> from;
+        final long lastLease;
+        final long grantedBytes;
+
+        /** Without those that were dropped. Empty once they are sent. */
+        List<Lease> leases;
+
+        long sentBytes;
+        long lastDelivery;
+
+        Batch(Source<S> from, List<Lease> leases) {
+            this.from = from;
+            this.leases = leases;
+            this.lastLease = leases.get(leases.size() - 1).id();
+            this.grantedBytes = bytes(leases);
+        }
+    }
+
+    /** Sends leases to the worker. It may drop others, but must not send or confirm any. */
+    interface Sender<S> {
+        /** Returns the id of the last delivery that the worker was sent so far. */
+        long send(S from, List<Lease> leases);
+    }
+
+    /** @param confirms whether the worker confirms deliveries. Otherwise, they have arrived once they are sent */
+    LeaseTransit(boolean confirms, long nowNanos) {
+        confirmedDelivery = confirms ? 0 : Long.MAX_VALUE;
+        window = new TransitWindow(nowNanos);
+    }
+
+    void add(Source<S> from, List<Lease> leases) {
+        if (!leases.isEmpty()) {
+            waiting.add(new Batch<>(from, leases));
+        }
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /** Whether the worker has yet to confirm something that it was sent. */
+    boolean hasUnconfirmed() {
+        return !sent.isEmpty();
+    }
+
+    /** Sends the oldest batch if the window has room. Returns whether it did. */
+    boolean sendNext(Sender<S> sender, long nowNanos) {
+        if (waiting.isEmpty() || (sentBytes > 0 && sentBytes >= window.bytes(nowNanos))) {
+            return false;
+        }
+        Batch<S> batch = waiting.remove();
+        List<Lease> leases = batch.leases;
+        batch.leases = List.of();
+        batch.sentBytes = bytes(leases);
+        batch.lastDelivery = leases.isEmpty() ? 0 : sender.send(batch.from.name, leases);
+        sentBytes += batch.sentBytes;
+        sent.add(batch);
+        // If all of its leases were dropped, the worker has nothing new to confirm.
+        confirm(confirmedDelivery, nowNanos);
+        return true;
+    }
+
+    /** The deliveries through this id have reached the worker. Returns whether that is news. */
+    boolean confirm(long delivery, long nowNanos) {
+        confirmedDelivery = Math.max(confirmedDelivery, delivery);
+        int before = sent.size();
+        while (!sent.isEmpty() && sent.element().lastDelivery <= confirmedDelivery) {
+            Batch<S> batch = sent.remove();
+            sentBytes -= batch.sentBytes;
+            window.arrived(batch.sentBytes, nowNanos);
+            batch.from.arrived(batch, nowNanos);
+        }
+        return sent.size() < before;
+    }
+
+    /** Takes leases of a source out of the queue, and returns them. */
+    List<Lease> drop(Source<S> from, Predicate<Lease> which) {
+        List<Lease> dropped = new ArrayList<>();
+        for (Batch<S> batch : waiting) {
+            if (batch.from == from) {
+                batch.leases.stream().filter(which).forEach(dropped::add);
+                batch.leases = batch.leases.stream().filter(which.negate()).toList();
+            }
+        }
+        return dropped;
+    }
+
+    /** An attachment has ended, with all its leases. */
+    void ended(Source<S> from) {
+        from.ended = true;
+        waiting.removeIf(batch -> batch.from == from);
+    }
+
+    private static long bytes(List<Lease> leases) {
+        long bytes = 0;
+        for (Lease lease : leases) {
+            bytes += lease.bytes();
+        }
+        return bytes;
+    }
+}
