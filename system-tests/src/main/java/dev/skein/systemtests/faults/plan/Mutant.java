@@ -6,6 +6,7 @@ import static dev.skein.local.check.Promise.CONDITION_HOLDS;
 import static dev.skein.local.check.Promise.DAMAGE_REFUSED;
 import static dev.skein.local.check.Promise.FAILED_NEVER_APPEARS;
 import static dev.skein.local.check.Promise.MONOTONIC_READS;
+import static dev.skein.local.check.Promise.ONE_LEADER_A_TERM;
 import static dev.skein.local.check.Promise.ONLY_COMMITTED;
 import static dev.skein.local.check.Promise.QUIET_IN_THE_END;
 import static dev.skein.local.check.Promise.REPLICAS_EQUAL;
@@ -37,7 +38,7 @@ public record Mutant(
     private static final List<Mutant> ALL = List.of(
             // A crash just after one replica's simulated writeback loses nothing.
             inServers("M-a", Mutation.LOG_NOT_SYNCED, "kill-all", 2, ACKED_NOT_LOST),
-            inServers("M-b", Mutation.VOTE_NOT_SYNCED, "kill-all", 1, QUIET_IN_THE_END),
+            inServers("M-b", Mutation.VOTE_NOT_SYNCED, "kill-all", 1, ONE_LEADER_A_TERM),
             inServers("M-c", Mutation.ACK_BEFORE_COMMIT, "cut-region", 1, ACKED_NOT_LOST),
             inServers("M-d", Mutation.SNAPSHOT_WITHOUT_DEDUP, "late-retries", 1, AT_MOST_ONCE),
             inServers("M-e", Mutation.DEDUP_BY_CONNECTION, "ack-loss", 1, AT_MOST_ONCE),
