@@ -22,7 +22,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
-    <!-- For ReceiveWindow. Programs that use only the stubs choose their own transport. -->
+    <!-- For ReceiveWindow and SocketBytes. Programs that use only the stubs choose their own transport. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><optional>true</optional></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>

@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Tells from a connection's byte count whether a large frame is arriving. Both ends of a session count that as a
- * heartbeat. Not thread-safe.
+ * heartbeat. Any thread may call it; a race can only count bytes twice.
  */
 public final class ByteProgress {
 
@@ -12,7 +12,7 @@ public final class ByteProgress {
     public static final int BYTES_MIN = 512;
 
     private final LongSupplier received;
-    private long counted;
+    private volatile long counted;
 
     public ByteProgress(LongSupplier receivedBytes) {
         this.received = receivedBytes;

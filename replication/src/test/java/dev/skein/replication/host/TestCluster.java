@@ -34,6 +34,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScrubConfig;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.jraft.GroupNames;
+import dev.skein.replication.jraft.rpc.CountedChannels;
 import dev.skein.replication.jraft.rpc.WireProxy;
 import dev.skein.wire.SectionView;
 import io.grpc.ManagedChannel;
@@ -421,10 +422,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     private static ManagedChannel channel(String address) {
-        return NettyChannelBuilder.forTarget(address)
-                .usePlaintext()
-                .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
-                .build();
+        return CountedChannels.build(
+                NettyChannelBuilder.forTarget(address).maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX));
     }
 
     private static Server serve(String listen, ReplicationNode replication) {

@@ -1,8 +1,8 @@
 package dev.skein.server.peer;
 
 import com.google.common.collect.MapMaker;
-import dev.skein.server.runtime.SocketBytes;
 import dev.skein.wire.ArrivingBytes;
+import dev.skein.wire.SocketBytes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -3,6 +3,7 @@ package dev.skein.server.runtime;
 import dev.skein.core.Limits;
 import dev.skein.router.ReconnectingChannel;
 import dev.skein.server.runtime.tls.NodeTransport;
+import dev.skein.wire.SocketBytes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.SocketChannel;

@@ -14,7 +14,7 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ReadChannelRequest;
 import dev.skein.proto.node.v1.ReadChannelResponse;
 import dev.skein.replication.jraft.rpc.WireProxy;
-import dev.skein.server.runtime.SocketBytes;
+import dev.skein.wire.SocketBytes;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;

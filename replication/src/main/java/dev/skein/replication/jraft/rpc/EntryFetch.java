@@ -7,7 +7,6 @@ import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.replication.jraft.stream.LinkLimits;
 import dev.skein.replication.jraft.stream.OutgoingStream;
 import dev.skein.replication.jraft.stream.SerialLanes;
-import dev.skein.wire.ArrivingBytes;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +29,6 @@ public final class EntryFetch implements AutoCloseable {
     void start(OutgoingStream link, FetchEntriesRequest request) {
         RaftLinkGrpc.newStub(link.channel())
                 .withMaxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
-                .withInterceptors(new ArrivingBytes(link::heard))
                 .fetchEntries(request, new Responses());
     }
 

@@ -14,7 +14,8 @@ import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.LinkHello;
 import dev.skein.proto.replication.v1.NodeLatency;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
-import dev.skein.wire.ArrivingBytes;
+import dev.skein.wire.ByteProgress;
+import dev.skein.wire.SocketBytes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -73,6 +74,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private final LinkMetrics.Peer metrics;
     private final Owner owner;
     private final PendingCalls calls;
+    private final ByteProgress arriving;
     private final SendWindow window = new SendWindow();
     private final Beats beats = new Beats();
     private final BeatSender beatSender;
@@ -108,6 +110,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         this.metrics = metrics;
         this.owner = owner;
         this.calls = new PendingCalls(peer.value(), setup.threads().control, setup.answerTimes());
+        this.arriving = new ByteProgress(SocketBytes.counter(channel));
         this.beatSender = new BeatSender(setup.threads().timer, setup.disk(), beats, this::probe);
         this.startedNanos = time.nanoTime();
         this.heardNanos = startedNanos;
@@ -120,7 +123,6 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             RaftLinkGrpc.newStub(channel)
                     .withMaxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
                     .withExecutor(Runnable::run)
-                    .withInterceptors(new ArrivingBytes(this::heard))
                     .link(this)
                     .onNext(LinkFrames.newBuilder().setHello(callersHello()).build());
         } catch (RuntimeException e) {
@@ -306,6 +308,9 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         if (stalled) {
             heardNanos = nowNanos;
         }
+        if (arriving.take()) {
+            heard();
+        }
         calls.expire(nowNanos);
         beats.check();
         long silence = nowNanos - heardNanos;
@@ -363,8 +368,8 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         owner.ended(this, cause);
     }
 
-    /** Something else on the same connection shows that the peer lives. */
-    public void heard() {
+    private void heard() {
+        arriving.reset();
         heardNanos = time.nanoTime();
         owner.received(heardNanos);
     }

@@ -109,7 +109,7 @@ final class LinkedNodes implements AutoCloseable {
 
         private ManagedChannel channel(String address) {
             channels.incrementAndGet();
-            return NettyChannelBuilder.forTarget(address).usePlaintext().build();
+            return CountedChannels.build(NettyChannelBuilder.forTarget(address));
         }
 
         PeerId peer() {

@@ -79,9 +79,8 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
 
     private static StreamObserver<WorkerCommands> open(ManagedChannel channel, LeaderLink link) {
         channel.resetConnectBackoff();
-        return LeasesGrpc.newStub(channel)
-                .withInterceptors(link.arrivingBytes())
-                .attach(link);
+        link.countBytesOf(channel);
+        return LeasesGrpc.newStub(channel).attach(link);
     }
 
     /** Empty if the link has ended. */

@@ -91,10 +91,9 @@ final class FollowLink {
         stream = fresh;
 
         channel.resetConnectBackoff();
+        fresh.countBytesOf(channel);
         // gRPC requests one event at a time, so on a pool each would wait for two context switches.
-        fresh.start(NodeServiceGrpc.newStub(channel)
-                .withInterceptors(fresh.arrivingBytes())
-                .withExecutor(MoreExecutors.directExecutor())::follow);
+        fresh.start(NodeServiceGrpc.newStub(channel).withExecutor(MoreExecutors.directExecutor())::follow);
         return fresh;
     }
 

@@ -2,8 +2,9 @@ package dev.skein.server.peer.locate;
 
 import dev.skein.core.TimeSource;
 import dev.skein.server.runtime.loop.Loop;
-import dev.skein.wire.ArrivingBytes;
-import io.grpc.ClientInterceptor;
+import dev.skein.wire.ByteProgress;
+import dev.skein.wire.SocketBytes;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Objects;
@@ -30,6 +31,7 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
     private @Nullable StreamObserver<Q> out;
     private volatile long silentSinceNanos;
     private volatile boolean tickPending;
+    private volatile ByteProgress arriving = new ByteProgress(() -> 0);
 
     protected WatchedStream(Loop loop, TimeSource time) {
         this(loop, time, () -> SILENCE_NANOS_MAX);
@@ -56,9 +58,9 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
         out = call.apply(this);
     }
 
-    /** Install it on the call, so that the bytes of a large response count as a heartbeat. */
-    public final ClientInterceptor arrivingBytes() {
-        return new ArrivingBytes(this::resetSilence);
+    /** Lets the connection's bytes count as a heartbeat: on a slow link, a response can outlast the timeout. */
+    public final void countBytesOf(Channel channel) {
+        arriving = new ByteProgress(SocketBytes.counter(channel));
     }
 
     public final void send(Q request) {
@@ -76,12 +78,16 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
                     // This process was paused, which is not the peer's fault.
                     resetSilence();
                 }
+                if (arriving.take()) {
+                    resetSilence();
+                }
                 tick();
             });
         }
     }
 
     public final void resetSilence() {
+        arriving.reset();
         silentSinceNanos = time.nanoTime();
     }
 

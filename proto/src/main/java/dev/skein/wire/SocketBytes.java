@@ -1,22 +1,25 @@
-package dev.skein.server.runtime;
+package dev.skein.wire;
 
-import com.google.common.collect.MapMaker;
-import dev.skein.wire.ReceiveWindow;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.Collections;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Counts what the sockets of a channel receive. gRPC reports nothing of a cancelled call's response. Thread-safe. */
+/**
+ * Counts what the sockets of a channel between nodes receive. gRPC reports nothing of a cancelled call's response, or
+ * of a compressed block that is incomplete. Needs grpc-netty. Thread-safe.
+ */
 public final class SocketBytes {
-    private static final Map<Channel, AtomicLong> RECEIVED =
-            new MapMaker().weakKeys().makeMap();
+    private static final Map<Channel, AtomicLong> RECEIVED = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The smallest window takes 1.3 s at 100 kbit/s. */
     private static final ReceiveWindow WINDOW = new ReceiveWindow(16 << 10, 1 << 20);
@@ -44,8 +47,13 @@ public final class SocketBytes {
 
     /** Always 0 for a channel that was built elsewhere. */
     public static long received(Channel channel) {
+        return counter(channel).getAsLong();
+    }
+
+    /** The same for a caller that asks often. */
+    public static LongSupplier counter(Channel channel) {
         AtomicLong received = RECEIVED.get(channel);
-        return received == null ? 0 : received.get();
+        return received == null ? () -> 0 : received::get;
     }
 
     private static final class CountingSocket extends NioSocketChannel {
