@@ -45,7 +45,8 @@ public interface ShardWorker {
 
     /**
      * Paces the leases to the worker's link. After the first call, a lease's time begins only when it has arrived. The
-     * caller must therefore close the attachment if the link stalls.
+     * caller must therefore close the attachment if the link stalls. A lease that is in transit for a whole lease time
+     * may be reported as expired and go to another worker, which uses no attempt.
      *
      * @param lease this one and all earlier ones have reached the worker; 0: none
      * @param bytesLimit for the {@linkplain Lease#bytes bytes} of all leases so far. One message may exceed it

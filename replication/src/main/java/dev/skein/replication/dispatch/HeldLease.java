@@ -31,6 +31,10 @@ final class HeldLease {
         this.report = report;
     }
 
+    boolean isInTransit() {
+        return id > worker.arrivedLeaseId;
+    }
+
     List<Slot> open() {
         return slots.subList(acknowledged, slots.size());
     }

@@ -27,6 +27,9 @@ final class Leases {
     /** Looking for expired leases visits all of them, so it is not done more often than this. */
     private static final long EXPIRY_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** How often a lease is looked at again that is still in transit after its time. */
+    private static final long TRANSIT_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** What a lease's end affects. */
     record Parts(
             Window window, Workers workers, Commits commits, Failures failures, LossReports losses, Timers timers) {}
@@ -162,7 +165,8 @@ final class Leases {
 
     void extend(Attachment worker, long id, Duration duration) {
         HeldLease lease = worker.leases.get(id);
-        if (lease != null) {
+        // A worker does not start on what it has not reported, and the report restarts the lease.
+        if (lease != null && !lease.isInTransit()) {
             boolean standard = duration.isZero() || duration.isNegative();
             setDeadline(
                     lease,
@@ -282,10 +286,12 @@ final class Leases {
     private void expire(Attachment worker, long now) {
         long nowMillis = host.wallMillis();
         List<Long> expired = new ArrayList<>();
+        List<HeldLease> lateInTransit = new ArrayList<>();
         for (Iterator<HeldLease> leases = worker.leases.values().iterator(); leases.hasNext(); ) {
             HeldLease lease = leases.next();
-            if (now >= lease.deadlineNanos && lease.id > worker.arrivedLeaseId) {
-                lease.deadlineNanos = now + leaseNanos(worker);
+            if (now >= lease.deadlineNanos && lease.isInTransit()) {
+                lease.deadlineNanos = now + TRANSIT_CHECK_NANOS;
+                lateInTransit.add(lease);
             }
             if (now >= lease.deadlineNanos) {
                 leases.remove();
@@ -298,10 +304,28 @@ final class Leases {
                 watch(lease);
             }
         }
+        leaveToOthers(worker, lateInTransit);
         if (!expired.isEmpty()) {
             suspend(worker, now + leaseNanos(worker));
             worker.listener.expired(expired);
         }
+    }
+
+    /**
+     * Takes back leases that a slow link has delayed for a whole lease time, if another worker's link is free. The
+     * oldest stays, or two slow workers could take a large message from each other for ever.
+     */
+    private void leaveToOthers(Attachment worker, List<HeldLease> lateInTransit) {
+        if (lateInTransit.isEmpty() || !workers.hasFreeLinkBesides(worker)) {
+            return;
+        }
+        HeldLease oldest = worker.leases.values().stream()
+                .filter(HeldLease::isInTransit)
+                .findFirst()
+                .orElseThrow();
+        // Each lease goes back to the front of its channel, so the newest goes first.
+        Collections.reverse(lateInTransit);
+        lateInTransit.stream().filter(lease -> lease != oldest).forEach(this::revoke);
     }
 
     private void suspend(Attachment worker, long untilNanos) {

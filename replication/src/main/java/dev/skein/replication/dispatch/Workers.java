@@ -85,6 +85,12 @@ final class Workers {
         offer(worker);
     }
 
+    /** Whether another worker has received all of its leases. */
+    boolean hasFreeLinkBesides(Attachment worker) {
+        return all.stream()
+                .anyMatch(other -> other != worker && isResponsive(other) && other.arrivedLeaseId >= other.lastLeaseId);
+    }
+
     void limitBytes(Attachment worker, long leasedBytesLimit) {
         worker.leasedBytesLimit = leasedBytesLimit;
         offer(worker);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -237,6 +238,23 @@ class DispatcherTest {
         assertEquals(List.of(), worker.expired);
         shard.run(400);
         assertEquals(List.of(lease.id()), worker.expired);
+    }
+
+    @Test
+    void leasesThatStayInTransitGoToAWorkerWithAFreeLinkExceptTheOldest() {
+        shard.define(group(true, 0));
+        TestWorker slow = shard.worker(3);
+        slow.link.arrived(0, 1 << 20);
+        shard.publish(1, "room.a", "room.b", "room.c");
+        shard.run(2 * LEASE_MILLIS);
+        assertEquals(List.of(), slow.expired);
+
+        slow.leases.forEach(lease -> slow.link.extend(lease.id(), Duration.ofHours(1)));
+        TestWorker fast = shard.worker(10);
+        shard.run(1_100);
+
+        assertEquals(Set.of("room.b 1", "room.c 1"), Set.copyOf(fast.held()));
+        assertEquals(List.of(3L, 2L), slow.expired);
     }
 
     @Test

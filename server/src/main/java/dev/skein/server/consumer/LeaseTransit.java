@@ -18,6 +18,9 @@ import java.util.function.Predicate;
  * @param <S> the caller's name for a source
  */
 final class LeaseTransit<S> {
+    /** A batch of several leases is at most this large, so that it is one frame, and arrives as a whole. */
+    private static final int BATCH_BYTES_MAX = 64 << 10;
+
     private final TransitWindow window;
     private final Deque<Batch<S>> waiting = new ArrayDeque<>();
     private final Deque<Batch<S>> sent = new ArrayDeque<>();
@@ -29,7 +32,9 @@ final class LeaseTransit<S> {
         final S name;
         private final ShardWorker leader;
         private final TransitWindow window;
+        private long arrivedLease;
         private long arrivedBytes;
+        private boolean reportedLarge;
         private boolean ended;
 
         /** Gives the leader its first window. */
@@ -37,19 +42,33 @@ final class LeaseTransit<S> {
             this.name = name;
             this.leader = leader;
             this.window = new TransitWindow(nowNanos);
-            leader.arrived(0, window.bytes(nowNanos));
+            report(nowNanos);
+        }
+
+        private void report(long nowNanos) {
+            long bytes = window.bytes(nowNanos);
+            if (!ended) {
+                leader.arrived(arrivedLease, arrivedBytes + bytes);
+            }
+            reportedLarge = bytes > TransitWindow.BYTES_MIN;
+        }
+
+        /** Tells the leader how far its window has decayed, because the link may slow down while it is idle. */
+        void decay(long nowNanos) {
+            if (reportedLarge) {
+                report(nowNanos);
+            }
         }
 
         private void arrived(Batch<S> batch, long nowNanos) {
+            arrivedLease = batch.lastLease;
             arrivedBytes += batch.grantedBytes;
             window.arrived(batch.sentBytes, nowNanos);
-            if (!ended) {
-                leader.arrived(batch.lastLease, arrivedBytes + window.bytes(nowNanos));
-            }
+            report(nowNanos);
         }
     }
 
-    /** The leases that a leader has granted together. */
+    /** Consecutive leases of one source. */
     private static final class Batch<S> {
         final Source<S> from;
         final long lastLease;
@@ -82,8 +101,19 @@ final class LeaseTransit<S> {
     }
 
     void add(Source<S> from, List<Lease> leases) {
-        if (!leases.isEmpty()) {
-            waiting.add(new Batch<>(from, leases));
+        int first = 0;
+        long bytes = 0;
+        for (int i = 0; i < leases.size(); i++) {
+            long size = leases.get(i).bytes();
+            if (i > first && bytes + size > BATCH_BYTES_MAX) {
+                waiting.add(new Batch<>(from, leases.subList(first, i)));
+                first = i;
+                bytes = 0;
+            }
+            bytes += size;
+        }
+        if (first < leases.size()) {
+            waiting.add(new Batch<>(from, leases.subList(first, leases.size())));
         }
     }
 

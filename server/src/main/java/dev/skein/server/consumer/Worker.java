@@ -46,6 +46,8 @@ public final class Worker {
     private static final long RETRY_MILLIS_MIN = 25;
     private static final long RETRY_MILLIS_MAX = 400;
 
+    private static final long DECAY_MILLIS = 2_000;
+
     /** A suspect that must wait for another one returns after this long, and this much after the one before it. */
     private static final long SUSPECT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -219,6 +221,18 @@ public final class Worker {
 
     void start() {
         onLoop(() -> slots.forEach(Slot::attach));
+        loop.schedule(DECAY_MILLIS, this::decayWindows);
+    }
+
+    private void decayWindows() {
+        if (!closed) {
+            for (Slot slot : slots) {
+                if (slot.source != null) {
+                    slot.source.decay(node.time().nanoTime());
+                }
+            }
+            loop.schedule(DECAY_MILLIS, this::decayWindows);
+        }
     }
 
     /** The error that ends the worker when its group no longer exists. */

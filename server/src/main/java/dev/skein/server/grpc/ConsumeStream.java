@@ -157,7 +157,7 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             abandon(parts.limits().slowConsumer(now - lastReadyNanos));
         } else if (now - lastReceivedNanos
                 > Math.max(silenceNanosMax, parts.limits().stallNanosMax())) {
-            // Leases in transit do not expire, so this limit replaces their time.
+            // The oldest lease in transit never expires, so this limit replaces its time.
             abandon(parts.limits().slowConsumer(now - lastReceivedNanos));
         } else if (worker != null
                 && ready

@@ -11,6 +11,7 @@ import dev.skein.server.consumer.LeaseTransit.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class LeaseTransitTest {
@@ -39,14 +40,27 @@ class LeaseTransitTest {
 
     @Test
     void droppedLeasesFreeTheLeadersWindowWithoutAConfirmation() {
-        transit.add(a, List.of(lease(1, LARGE), lease(2, LARGE)));
+        transit.add(a, List.of(lease(1, 1_000), lease(2, 1_000)));
         events.clear();
 
         assertEquals(2, transit.drop(a, lease -> true).size());
 
         assertEquals(List.of(), send());
         assertFalse(transit.hasUnconfirmed());
-        assertEquals(List.of("a arrived 2 limit 216384"), events);
+        assertEquals(List.of("a arrived 2 limit 18384"), events);
+    }
+
+    @Test
+    void anIdleLeadersWindowShrinksToTheMinimum() {
+        transit.add(a, List.of(lease(1, LARGE)));
+        send();
+        transit.confirm(1, 0);
+        events.clear();
+
+        a.decay(TimeUnit.SECONDS.toNanos(20));
+        a.decay(TimeUnit.SECONDS.toNanos(22));
+
+        assertEquals(List.of("a arrived 1 limit 116384"), events);
     }
 
     @Test

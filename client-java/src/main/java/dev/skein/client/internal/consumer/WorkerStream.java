@@ -53,6 +53,11 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     private long credit;
     private long lastDeliveryId;
     private long unreportedBytes;
+
+    /** The last delivery that had arrived while the stream was fresh. The handler gets no later one. */
+    private long usableId;
+
+    private long reportedId;
     private boolean draining;
 
     /** The node has missed its heartbeats on this stream, but not on the session. */
@@ -133,6 +138,11 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
                 return;
             }
         }
+        if (!frame.hasDeliveries()) {
+            sincePing.reset();
+        }
+        // A report brings more deliveries. Pongs would be late behind them again, and the handler would never start.
+        usableId = freshness.isFresh(timers.nanoTime()) ? lastDeliveryId : usableId;
         owner.progress();
     }
 
@@ -196,7 +206,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
             if (timers.nanoTime() - pingedNanos >= PING_NANOS || freshness.needsPing(timers.nanoTime())) {
                 ping();
             }
-            if (unreportedBytes >= REPORT_BYTES && mayReport()) {
+            if (unreportedBytes >= REPORT_BYTES && usableId > reportedId) {
                 send(stream, ConsumeRequest.newBuilder().setCredit(Credit.getDefaultInstance()));
             }
         } else if (queue.isDrained(stream.leases)) {
@@ -274,16 +284,13 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     }
 
     private void send(Joined stream, ConsumeRequest.Builder frame) {
-        if (unreportedBytes > 0 && mayReport()) {
-            unreportedBytes = 0;
-            frame.setReceived(lastDeliveryId);
+        long id = draining ? lastDeliveryId : usableId;
+        if (id > reportedId) {
+            reportedId = id;
+            unreportedBytes = id == lastDeliveryId ? 0 : unreportedBytes;
+            frame.setReceived(id);
         }
         stream.heartbeat.sent();
         link.send(frame.build());
-    }
-
-    /** A report brings more deliveries. Pongs would be late behind them again, and the handler would never start. */
-    private boolean mayReport() {
-        return draining || freshness.isFresh(timers.nanoTime());
     }
 }
