@@ -16,7 +16,10 @@ public interface WorkerListener {
     /** The result of one call of {@link ShardWorker#acknowledge}. */
     void acknowledged(AckResult result);
 
-    /** These leases have run out. Their unacknowledged messages will be delivered again. */
+    /**
+     * These leases have run out. Their unacknowledged messages will be delivered again. From another node, this call
+     * and {@link #removed} can precede the lease that they name.
+     */
     void expired(List<Long> leases);
 
     /** Messages of a lease are no longer readable. The lease goes on, so that one in progress is not overtaken. */

@@ -30,6 +30,9 @@ final class Leases {
     /** How often a lease is looked at again that is still in transit after its time. */
     private static final long TRANSIT_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A lease may be in transit for its lease time, and at least so long. A paced link needs less than half of it. */
+    private static final long TRANSIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+
     /** What a lease's end affects. */
     record Parts(
             Window window, Workers workers, Commits commits, Failures failures, LossReports losses, Timers timers) {}
@@ -286,12 +289,12 @@ final class Leases {
     private void expire(Attachment worker, long now) {
         long nowMillis = host.wallMillis();
         List<Long> expired = new ArrayList<>();
-        List<HeldLease> lateInTransit = new ArrayList<>();
+        boolean stuckInTransit = false;
         for (Iterator<HeldLease> leases = worker.leases.values().iterator(); leases.hasNext(); ) {
             HeldLease lease = leases.next();
             if (now >= lease.deadlineNanos && lease.isInTransit()) {
                 lease.deadlineNanos = now + TRANSIT_CHECK_NANOS;
-                lateInTransit.add(lease);
+                stuckInTransit |= now - lease.grantedNanos >= TRANSIT_NANOS_MIN;
             }
             if (now >= lease.deadlineNanos) {
                 leases.remove();
@@ -304,28 +307,24 @@ final class Leases {
                 watch(lease);
             }
         }
-        leaveToOthers(worker, lateInTransit);
+        if (stuckInTransit) {
+            revokeBacklogInTransit(worker);
+        }
         if (!expired.isEmpty()) {
             suspend(worker, now + leaseNanos(worker));
             worker.listener.expired(expired);
         }
     }
 
-    /**
-     * Takes back leases that a slow link has delayed for a whole lease time, if another worker's link is free. The
-     * oldest stays, or two slow workers could take a large message from each other for ever.
-     */
-    private void leaveToOthers(Attachment worker, List<HeldLease> lateInTransit) {
-        if (lateInTransit.isEmpty() || !workers.hasFreeLinkBesides(worker)) {
-            return;
+    /** A single lease stays, or two slow workers could take a large message from each other for ever. */
+    private void revokeBacklogInTransit(Attachment worker) {
+        List<HeldLease> inTransit = new ArrayList<>(worker.leases.values());
+        inTransit.removeIf(lease -> !lease.isInTransit());
+        if (inTransit.size() > 1 && workers.findReliefFor(worker)) {
+            // Each lease goes back to the front of its channel, so the newest goes first.
+            Collections.reverse(inTransit);
+            inTransit.forEach(this::revoke);
         }
-        HeldLease oldest = worker.leases.values().stream()
-                .filter(HeldLease::isInTransit)
-                .findFirst()
-                .orElseThrow();
-        // Each lease goes back to the front of its channel, so the newest goes first.
-        Collections.reverse(lateInTransit);
-        lateInTransit.stream().filter(lease -> lease != oldest).forEach(this::revoke);
     }
 
     private void suspend(Attachment worker, long untilNanos) {

@@ -85,10 +85,19 @@ final class Workers {
         offer(worker);
     }
 
-    /** Whether another worker has received all of its leases. */
-    boolean hasFreeLinkBesides(Attachment worker) {
-        return all.stream()
-                .anyMatch(other -> other != worker && isResponsive(other) && other.arrivedLeaseId >= other.lastLeaseId);
+    /**
+     * Whether another worker has received all of its leases, and could take more. Otherwise it asks them for credit,
+     * which an idle worker may have given to other shards.
+     */
+    boolean findReliefFor(Attachment worker) {
+        List<Attachment> others = all.stream()
+                .filter(other -> other != worker && other.arrivedLeaseId >= other.lastLeaseId)
+                .toList();
+        if (others.stream().anyMatch(Attachment::canTake)) {
+            return true;
+        }
+        others.stream().filter(other -> other.credit == 0).forEach(Workers::askForCredit);
+        return false;
     }
 
     void limitBytes(Attachment worker, long leasedBytesLimit) {

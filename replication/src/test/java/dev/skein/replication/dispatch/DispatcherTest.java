@@ -241,20 +241,31 @@ class DispatcherTest {
     }
 
     @Test
-    void leasesThatStayInTransitGoToAWorkerWithAFreeLinkExceptTheOldest() {
+    void leasesThatStayInTransitGoToAnIdleWorkerButASingleOneStays() {
         shard.define(group(true, 0));
-        TestWorker slow = shard.worker(3);
+        TestWorker slow = shard.worker(2);
         slow.link.arrived(0, 1 << 20);
-        shard.publish(1, "room.a", "room.b", "room.c");
-        shard.run(2 * LEASE_MILLIS);
+        shard.publish(1, "room.a", "room.b");
+        shard.run(60_000);
         assertEquals(List.of(), slow.expired);
 
         slow.leases.forEach(lease -> slow.link.extend(lease.id(), Duration.ofHours(1)));
-        TestWorker fast = shard.worker(10);
+        TestWorker fast = shard.worker(0);
         shard.run(1_100);
+        assertEquals(List.of(), slow.expired);
+        assertEquals(1, fast.starved);
 
-        assertEquals(Set.of("room.b 1", "room.c 1"), Set.copyOf(fast.held()));
-        assertEquals(List.of(3L, 2L), slow.expired);
+        fast.link.credit(2);
+        shard.run(1_100);
+        assertEquals(Set.of("room.a 1", "room.b 1"), Set.copyOf(fast.held()));
+        assertEquals(List.of(2L, 1L), slow.expired);
+
+        fast.leases.forEach(fast::acknowledge);
+        slow.link.credit(1);
+        shard.publish(1, "room.c");
+        shard.run(60_000);
+        assertEquals("room.c 1", slow.held().get(2));
+        assertEquals(List.of(2L, 1L), slow.expired);
     }
 
     @Test

@@ -5,7 +5,9 @@ import dev.skein.replication.consumer.ShardWorker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -32,6 +34,11 @@ final class LeaseTransit<S> {
         final S name;
         private final ShardWorker leader;
         private final TransitWindow window;
+
+        /** Leases that were withdrawn before they came. They are still held on the way, which bounds their number. */
+        private final Set<Long> withdrawn = new HashSet<>();
+
+        private long addedLease;
         private long arrivedLease;
         private long arrivedBytes;
         private boolean reportedLarge;
@@ -100,10 +107,28 @@ final class LeaseTransit<S> {
         window = new TransitWindow(nowNanos);
     }
 
-    void add(Source<S> from, List<Lease> leases) {
+    /** Queues new leases. Returns those that were {@linkplain #withdraw withdrawn} before, which will not be sent. */
+    List<Lease> add(Source<S> from, List<Lease> leases) {
+        queue(from, leases);
+        if (from.withdrawn.isEmpty()) {
+            return List.of();
+        }
+        List<Lease> dropped = drop(from, lease -> from.withdrawn.contains(lease.id()));
+        from.withdrawn.removeIf(id -> id <= from.addedLease);
+        return dropped;
+    }
+
+    /** Keeps leases from being sent, also if they are yet to be added. Returns those that were waiting. */
+    List<Lease> withdraw(Source<S> from, Set<Long> ids) {
+        ids.stream().filter(id -> id > from.addedLease).forEach(from.withdrawn::add);
+        return drop(from, lease -> ids.contains(lease.id()));
+    }
+
+    private void queue(Source<S> from, List<Lease> leases) {
         int first = 0;
         long bytes = 0;
         for (int i = 0; i < leases.size(); i++) {
+            from.addedLease = leases.get(i).id();
             long size = leases.get(i).bytes();
             if (i > first && bytes + size > BATCH_BYTES_MAX) {
                 waiting.add(new Batch<>(from, leases.subList(first, i)));
@@ -156,8 +181,12 @@ final class LeaseTransit<S> {
         return sent.size() < before;
     }
 
-    /** Takes leases of a source out of the queue, and returns them. */
-    List<Lease> drop(Source<S> from, Predicate<Lease> which) {
+    /** Takes all leases of a source out of the queue, and returns them. */
+    List<Lease> dropAll(Source<S> from) {
+        return drop(from, lease -> true);
+    }
+
+    private List<Lease> drop(Source<S> from, Predicate<Lease> which) {
         List<Lease> dropped = new ArrayList<>();
         for (Batch<S> batch : waiting) {
             if (batch.from == from) {

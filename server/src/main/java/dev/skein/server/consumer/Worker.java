@@ -29,7 +29,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,7 +141,7 @@ public final class Worker {
     /** Drops the unused credit. Deliveries that are on their way still arrive. */
     public void withdrawCredit() {
         if (!closed) {
-            slots.forEach(slot -> slot.releaseWaiting(lease -> true));
+            slots.forEach(Slot::releaseWaiting);
             credit.withdraw();
         }
     }
@@ -259,7 +258,7 @@ public final class Worker {
                 leases.blameSuspect();
             }
             for (Slot slot : slots) {
-                slot.releaseWaiting(lease -> true);
+                slot.releaseWaiting();
                 if (slot.attachment != null) {
                     slot.attachment.leader.close(failed);
                 }
@@ -367,7 +366,7 @@ public final class Worker {
         @Override
         public void leased(List<Lease> granted) {
             handle(() -> {
-                transit.add(Objects.requireNonNull(source), granted);
+                release(transit.add(source(), granted));
                 sendWaiting();
             });
         }
@@ -380,8 +379,7 @@ public final class Worker {
         @Override
         public void expired(List<Long> ids) {
             handle(() -> {
-                Set<Long> expired = Set.copyOf(ids);
-                releaseWaiting(lease -> expired.contains(lease.id()));
+                release(transit.withdraw(source(), Set.copyOf(ids)));
                 leases.expired(current(), ids);
             });
         }
@@ -389,7 +387,7 @@ public final class Worker {
         @Override
         public void removed(long lease, List<Long> serials) {
             handle(() -> {
-                releaseWaiting(waiting -> waiting.id() == lease);
+                release(transit.withdraw(source(), Set.of(lease)));
                 List<Long> ids = leases.ids(current(), lease, serials);
                 if (!ids.isEmpty()) {
                     listener.removed(ids);
@@ -430,13 +428,21 @@ public final class Worker {
             }
         }
 
-        /** Hands back leases that the worker has not been sent. This uses no attempt. */
-        private void releaseWaiting(Predicate<Lease> which) {
+        private LeaseTransit.Source<Slot> source() {
+            return Objects.requireNonNull(source);
+        }
+
+        private void releaseWaiting() {
             if (source != null) {
-                for (Lease lease : transit.drop(source, which)) {
-                    current().leader.release(lease.id(), Duration.ZERO);
-                    credit.returned(number, lease.credit());
-                }
+                release(transit.dropAll(source));
+            }
+        }
+
+        /** Hands back leases that the worker has not been sent. This uses no attempt. */
+        private void release(List<Lease> unsent) {
+            for (Lease lease : unsent) {
+                current().leader.release(lease.id(), Duration.ZERO);
+                credit.returned(number, lease.credit());
             }
         }
 

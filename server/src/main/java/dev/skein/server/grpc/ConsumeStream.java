@@ -157,7 +157,7 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             abandon(parts.limits().slowConsumer(now - lastReadyNanos));
         } else if (now - lastReceivedNanos
                 > Math.max(silenceNanosMax, parts.limits().stallNanosMax())) {
-            // The oldest lease in transit never expires, so this limit replaces its time.
+            // A lease in transit does not expire, so this limit replaces its time.
             abandon(parts.limits().slowConsumer(now - lastReceivedNanos));
         } else if (worker != null
                 && ready

@@ -11,6 +11,7 @@ import dev.skein.server.consumer.LeaseTransit.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -43,11 +44,22 @@ class LeaseTransitTest {
         transit.add(a, List.of(lease(1, 1_000), lease(2, 1_000)));
         events.clear();
 
-        assertEquals(2, transit.drop(a, lease -> true).size());
+        assertEquals(2, transit.dropAll(a).size());
 
         assertEquals(List.of(), send());
         assertFalse(transit.hasUnconfirmed());
         assertEquals(List.of("a arrived 2 limit 18384"), events);
+    }
+
+    @Test
+    void aLeaseThatWasWithdrawnBeforeItCameIsNotSent() {
+        transit.add(a, List.of(lease(1, 100)));
+        assertEquals(List.of(lease(1, 100)), transit.withdraw(a, Set.of(1L, 3L, 4L)));
+
+        assertEquals(List.of(lease(3, 100)), transit.add(a, List.of(lease(2, 100), lease(3, 100))));
+        assertEquals(List.of(lease(4, 100)), transit.add(a, List.of(lease(4, 100), lease(5, 100))));
+
+        assertEquals(List.of("a2", "a5"), send());
     }
 
     @Test

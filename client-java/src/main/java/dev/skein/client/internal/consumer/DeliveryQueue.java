@@ -155,6 +155,12 @@ final class DeliveryQueue {
         stream.freshUntilNanos = nanos;
     }
 
+    /** Deliveries have waited for a fresh stream. They are reported only now, and their leases begin with that. */
+    synchronized void startLeasesAfter(StreamLeases stream, long id) {
+        long deadlineNanos = clock.getAsLong() + stream.leaseNanos;
+        stream.held().stream().filter(lease -> lease.id > id).forEach(lease -> lease.deadlineNanos = deadlineNanos);
+    }
+
     /** Queues a settlement for its stream. Returns false if the lease has ended. */
     synchronized boolean settle(Settlement settlement) {
         Lease lease = settlement.lease();

@@ -150,6 +150,9 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         // Without a nonce, it is the node's own heartbeat.
         if (pong.getNonce() != 0) {
             freshness.answered(timers.nanoTime());
+            if (usableId < lastDeliveryId && freshness.isFresh(timers.nanoTime())) {
+                queue.startLeasesAfter(stream.leases, usableId);
+            }
             queue.freshUntil(stream.leases, freshness.freshUntilNanos());
         }
     }

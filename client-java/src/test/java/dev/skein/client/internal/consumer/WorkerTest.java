@@ -205,8 +205,6 @@ class WorkerTest {
             test.passSilently(Duration.ofSeconds(1));
         }
 
-        test.stream().confirm();
-        test.stream().confirm();
         test.stream().answerPings();
 
         assertEquals(List.of(), test.stream().sent(Settle::getReleaseList));

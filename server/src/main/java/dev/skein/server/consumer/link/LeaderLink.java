@@ -39,6 +39,7 @@ import java.util.function.Function;
  * Thread-safe: the stream is written on its loop, and listeners are called under the link's lock.
  *
  * <p>Leases that arrive after a stall wait until the link has caught up, because they may have ended meanwhile.
+ * Events that end a lease or remove its messages overtake them, so that the listener knows before it acts.
  */
 final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
     private final NodeId node;
@@ -117,7 +118,8 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         if (event.hasEnded() && held.containsKey(id)) {
             held.remove(id).stream().filter(earlier -> !earlier.hasLeased()).forEach(this::pass);
         }
-        if (event.hasLeased() || held.containsKey(id)) {
+        boolean overtakes = event.hasExpired() || event.hasRemoved();
+        if (event.hasLeased() || (held.containsKey(id) && !overtakes)) {
             held.computeIfAbsent(id, key -> new ArrayList<>()).add(event);
         } else {
             pass(event);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.AttachWorker;
+import dev.skein.proto.node.v1.ExpiredLeases;
 import dev.skein.proto.node.v1.GrantedLease;
 import dev.skein.proto.node.v1.GrantedLeases;
 import dev.skein.proto.node.v1.LeaseAckResult;
@@ -74,6 +75,19 @@ class LeaderLinkTest {
         answerPings();
 
         assertOnlyTheValidLeaseArrives();
+    }
+
+    @Test
+    void anExpiryOvertakesTheLeaseThatWaits() {
+        loop.pause(2_000);
+        receive(1, leased());
+        receive(
+                1,
+                WorkerEvent.newBuilder().setExpired(ExpiredLeases.newBuilder().addLeases(1)));
+
+        answerPings();
+
+        assertEquals(List.of("first expired", "first leased"), told);
     }
 
     private void assertOnlyTheValidLeaseArrives() {
