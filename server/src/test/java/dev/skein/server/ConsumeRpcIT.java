@@ -42,8 +42,10 @@ import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.ConsumeRequest;
 import dev.skein.proto.client.v1.ConsumeResponse;
 import dev.skein.proto.client.v1.Delivery;
+import dev.skein.proto.client.v1.JoinGroup;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.Publish;
 import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.client.v1.Rejection;
@@ -60,6 +62,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +73,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -431,6 +435,26 @@ class ConsumeRpcIT {
         assertEquals(
                 Reason.REASON_HEARTBEAT_TIMEOUT,
                 new ScriptedWorker(root).join("silent", "", 1).endReason());
+    }
+
+    @Test
+    @Tag("slow")
+    void aWorkerThatNeverReportsADeliveryIsEndedAlthoughItPings() {
+        create("unreported", "chat:unreported", spec -> spec.setLeaseMs(5_000));
+        publish("chat:unreported", "in transit");
+        JoinGroup.Builder join = JoinGroup.newBuilder().setGroup("unreported").setCredit(2);
+        ScriptedWorker worker =
+                new ScriptedWorker(root).send(ConsumeRequest.newBuilder().setJoin(join.setConfirmsReceipt(true)));
+
+        eventually(Duration.ofSeconds(90), () -> {
+            worker.send(ConsumeRequest.newBuilder().setPing(Ping.newBuilder().setNonce(1)));
+            assertTrue(worker.hasEnded());
+        });
+
+        assertEquals(Reason.REASON_SLOW_CONSUMER, worker.endReason());
+        assertEquals(
+                "in transit",
+                payload(new ScriptedWorker(root).join("unreported", "", 1).next()));
     }
 
     @Test

@@ -79,6 +79,10 @@ final class ScriptedWorker implements StreamObserver<ConsumeResponse> {
         out.onError(Status.CANCELLED.asRuntimeException());
     }
 
+    boolean hasEnded() {
+        return end.isDone();
+    }
+
     /** Waits for the end. UNSPECIFIED: the stream has completed. */
     Reason endReason() {
         eventually("the stream ends", end::isDone);

@@ -26,7 +26,7 @@ final class Attachment {
 
     long bytes;
 
-    /** Later leases are in transit, and do not fail when their time is over. Unlimited for a worker that reports no arrivals. */
+    /** Later leases are in transit, and do not expire. Unlimited for a worker that reports no arrivals. */
     long arrivedLeaseId = Long.MAX_VALUE;
 
     /** The size of all its leases so far, and how far its link lets that grow. */

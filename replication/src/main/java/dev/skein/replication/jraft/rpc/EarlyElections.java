@@ -32,8 +32,8 @@ import java.util.function.BooleanSupplier;
  * pre-vote, and the {@linkplain Witnesses successor} stands at once. One witness never suffices. This changes only when
  * an election starts: the vote itself is Raft's, and the election timers keep running as the fallback.
  *
- * <p>A leader that can send but not receive is never silent. When it has stepped down for lack of a quorum, it tells the
- * voters, who then suspect it.
+ * <p>A leader that can send but not receive is never silent. When it has stepped down for lack of a quorum, it tells
+ * the voters, who then suspect it.
  *
  * <p>Runs on the links' timer and never blocks.
  */
