@@ -24,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts elections before the election timeout when a majority of voters suspects the leader's node.
@@ -38,6 +40,8 @@ import java.util.function.BooleanSupplier;
  * <p>Runs on the links' timer and never blocks.
  */
 final class EarlyElections {
+    private static final Logger log = LoggerFactory.getLogger(EarlyElections.class);
+
     /** By then the election timers have fired, and a dead peer should not cost a look at every group. */
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -71,10 +75,14 @@ final class EarlyElections {
     /** The shortest grace period of any group so far. */
     private final AtomicLong graceNanosMin = new AtomicLong(SILENCE_NANOS_MAX);
 
+    /** When a delay of elections may be logged again. */
+    private long logAgainNanos;
+
     EarlyElections(LinkSetup setup, Map<NodeId, PeerLink> peers, Candidacy candidacy) {
         this.setup = setup;
         this.peers = peers;
         this.candidacy = candidacy;
+        logAgainNanos = setup.time().nanoTime();
     }
 
     /** Adds a replica that has started, from any thread. */
@@ -101,12 +109,23 @@ final class EarlyElections {
             nextNanos = untilNanos == 0 ? nextNanos : Math.min(nextNanos, untilNanos);
         }
         if (anySuspect) {
+            logIfDelayed(now);
             replicas.values().forEach(replica -> reportIfSuspect(replica, now));
         }
         if (anyUnanswered) {
             replicas.values().forEach(this::reportIfSteppedDown);
         }
         return nextNanos;
+    }
+
+    /** Tells an operator why a failover is slow. */
+    private void logIfDelayed(long now) {
+        if (setup.answerTimes().isOverloaded() && now - logAgainNanos >= 0) {
+            logAgainNanos = now + SILENCE_NANOS_MAX;
+            log.info(
+                    "a node is silent after slow responses between nodes; elections wait for up to {} ms",
+                    AnswerTimes.TIMEOUT_MILLIS_MAX);
+        }
     }
 
     private void reportIfSuspect(Replica replica, long now) {
