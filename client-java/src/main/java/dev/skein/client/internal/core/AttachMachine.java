@@ -303,6 +303,8 @@ public final class AttachMachine implements Dialer.Events {
                 refuse(link, Reason.DRAINING, link.endpoint() + ": the node asked this client to use another one");
             } else if (frame.hasPong()) {
                 attach(link, pinged.get(link));
+                // The node has just shown that it is prompt, so it does not get the long timeout of a new stream.
+                session.onFrame(frame);
             }
         } else if (attempts.containsKey(link)) {
             firstFrame(link, frame);

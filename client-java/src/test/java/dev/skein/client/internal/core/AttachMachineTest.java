@@ -708,6 +708,18 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void leavesARegionThatIsCutOffJustAfterTheMoveAsSoonAsAnyOther() {
+        welcomedInABetterRegion();
+        machine.frame(dialled.get(1), pong());
+
+        clock.advance(Duration.ofMillis(1_600));
+        assertTrue(dialled.size() > 2, "it must have opened a standby by now");
+        welcome(last(), "eu");
+
+        assertEquals("eu", machine.welcome().orElseThrow().getRegion());
+    }
+
+    @Test
     void putsOffAMoveWhileTheBetterRegionIsSlow() {
         welcomedInABetterRegion();
         hold(Duration.ofMillis(400));
