@@ -1,9 +1,11 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.channel.ReadableMessages.Stretch;
 import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.ChangeKinds;
 import java.util.function.Consumer;
 
 /**
@@ -13,6 +15,7 @@ import java.util.function.Consumer;
  * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
  * earlier level, a restore, a new policy or a large deletion. Changes count only as bytes, and read markers not at all.
+ * From level 8 on, neither do reactions and deletions.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
 
@@ -21,6 +24,9 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
 
     /** Stretches that a removal subtracts from the tally. Reached: the channel is counted again instead. */
     private static final int DISCOUNTED_MAX = 256;
+
+    /** Added to a tally's version, because a new feature level changes what counts, but not the policy's version. */
+    private static final long ONLY_TEXT = 1L << 40;
 
     public LimitRules(StoreReader state, ShardPolicy policy) {
         this(state, policy, ChannelLimits.of(policy));
@@ -131,7 +137,8 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
 
     private Tally tally(ChannelHead head) {
         Tally stored = head.marks.tally();
-        return stored.policyVersion() == policy.getVersion() ? stored : Tally.empty(policy.getVersion());
+        long version = policy.getVersion() + (countsOnlyText() ? ONLY_TEXT : 0);
+        return stored.policyVersion() == version ? stored : Tally.empty(version);
     }
 
     private boolean isStale(ChannelHead head) {
@@ -154,6 +161,15 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
     }
 
     private long bytes(Stretch stretch) {
-        return limits.bytesMax() == 0 ? 0 : stretch.bytes();
+        return limits.bytesMax() == 0 ? 0 : stretch.bytes(this::counts);
+    }
+
+    /** Readers must not push messages out. */
+    private boolean counts(ChangeKind change) {
+        return countsOnlyText() ? ChangeKinds.isRevision(change) : change != ChangeKind.CHANGE_KIND_READ;
+    }
+
+    private boolean countsOnlyText() {
+        return policy.getChanges() && limits.bytesMax() != 0 && policy.getFeatureLevel() >= FeatureLevel.CROWDS;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,15 +43,16 @@ public final class ReadableMessages {
                             .count();
         }
 
-        /** Of their bodies, without read markers: readers must not push messages out. */
-        long bytes() {
+        /** Of their bodies. Of changes, only those of these kinds count. */
+        long bytes(Predicate<ChangeKind> counted) {
             List<Label> labels = run.details().labels();
             return labels.isEmpty()
                     ? run.bytes(first, last)
                     : LongStream.rangeClosed(first, last)
-                            .filter(serial -> labels.get((int) (serial - run.firstSerial()))
-                                            .kind()
-                                    != ChangeKind.CHANGE_KIND_READ)
+                            .filter(serial -> {
+                                Label label = labels.get((int) (serial - run.firstSerial()));
+                                return !label.isChange() || counted.test(label.kind());
+                            })
                             .map(serial -> run.bytes(serial, serial))
                             .sum();
         }
