@@ -2,6 +2,8 @@ package dev.skein.replication.shard.change;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.replication.ChannelPage;
+import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
@@ -9,10 +11,20 @@ import dev.skein.replication.shard.channel.ReadableMessages;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.Authors;
 import dev.skein.wire.ChannelKey;
+import java.util.OptionalLong;
 
-/** Counts what a user has not read, from the index alone. */
-public record UnreadCounter(StoreReader view, Progress progress, String user, int unreadMax) {
+/** Counts what a user has not read. Only messages from before changes were enabled need more than the index. */
+public record UnreadCounter(StoreReader view, Progress progress, String user, int unreadMax, Pages pages) {
+    /** Reads from the log. */
+    public interface Pages {
+        ChannelPage read(ChannelQuery query);
+    }
+
+    /** Of a channel's messages without labels, so much is searched for the user's own. Older ones count as unread. */
+    private static final int SEARCHED_BYTES_MAX = 256 << 10;
+
     /** Own and expired messages that a count may pass for each one that it may count. */
     private static final int PASSED_PER_COUNTED = 4;
 
@@ -34,7 +46,8 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         long firstUnread = Math.max(read + 1, head.firstReadable());
         if (firstUnread <= lastUnlabelled && unread <= unreadMax && rowsLeft >= 0) {
             long from = Math.max(firstUnread, lastUnlabelled - rowsLeft + 1);
-            unread += ReadableMessages.count(view, head, from, lastUnlabelled, progress.logTime);
+            unread += ReadableMessages.count(view, head, from, lastUnlabelled, progress.logTime)
+                    - countOwn(channel, from, lastUnlabelled);
             rowsLeft -= lastUnlabelled - firstUnread + 1;
         }
         return UnreadCount.newBuilder()
@@ -44,5 +57,17 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
                 .setMore(unread > unreadMax || rowsLeft < 0)
                 .setPosition(Lineage.position(progress.epoch(), head.lastSerial))
                 .build();
+    }
+
+    private long countOwn(String channel, long first, long last) {
+        if (first > last) {
+            return 0;
+        }
+        ChannelQuery newestFirst = new ChannelQuery(
+                channel, last, true, (int) (last - first + 1), SEARCHED_BYTES_MAX, OptionalLong.empty());
+        return pages.read(newestFirst).messages().stream()
+                .filter(message -> message.serial() >= first
+                        && Authors.user(message.stored().getBody()).equals(user))
+                .count();
     }
 }

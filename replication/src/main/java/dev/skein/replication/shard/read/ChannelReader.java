@@ -111,8 +111,10 @@ public final class ChannelReader {
         return fromView(view -> {
             Progress progress = Progress.of(view);
             progress.advanceTime(time.wallMillis());
-            UnreadCounter counter =
-                    new UnreadCounter(view, progress, request.getChannels().getUser(), request.getUnreadMax());
+            UnreadCounter counter = new UnreadCounter(
+                    view, progress, request.getChannels().getUser(), request.getUnreadMax(), query -> new PageReader(
+                                    view, entries, query, progress.logTime)
+                            .read());
             return request.getChannels().getChannelsList().stream()
                     .map(counter::count)
                     .toList();
