@@ -236,6 +236,63 @@ final class ChangesTest {
     }
 
     @Test
+    void reactionsAndDeletionsCannotEither() {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(50)));
+        room.sendAll(List.of(message("ann", "a"), message("ann", "b")));
+        for (int round = 0; round < 20; round++) {
+            room.sendAll(List.of(change("eve", "react", 2, "+"), change("eve", "unreact", 2, "+")));
+            room.send(change("eve", "delete", Long.parseLong(room.send(message("eve", "x"))), ""));
+        }
+
+        assertEquals(List.of("1@1 a", "2@2 b"), folded(shard, ""));
+    }
+
+    @Test
+    void reactionsThatCountedAtAnEarlierLevelStopCounting() {
+        ChangingShard old = new ChangingShard(1, true, FeatureLevel.COMBINED);
+        old.shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(200)));
+        old.send(message("ann", "a"));
+        IntStream.range(0, 12).forEach(user -> old.send(change("u" + user, "react", 1, "+")));
+        old.send(message("ann", "b".repeat(20)));
+        assertEquals(2, folded(old.shard, "").size());
+
+        old.shard.apply(ShardEntry.newBuilder()
+                .setPolicy(old.shard.machine.policy().toBuilder().setFeatureLevel(FeatureLevel.CROWDS)));
+        old.send(message("ann", "c".repeat(100)));
+
+        assertEquals(3, folded(old.shard, "").size());
+    }
+
+    @Test
+    void expiredMessagesLeaveTheRowsThatPagesAndCountsRead() throws IOException {
+        room.send(message("ann", "stays"));
+        for (int entry = 0; entry < 50; entry++) {
+            room.sendAll(Collections.nCopies(60, message("ann", "status").setTtlMs(500)));
+        }
+        room.send(change("bob", "react", 2, "+"));
+        TestShard copy = shard.copy();
+        shard.now += 1_000;
+
+        room.cleanUp();
+
+        assertEquals(1, ChangingShard.page(shard, "", 0, 50).getMessagesCount());
+        assertEquals(1, unread(shard, "bob", 10).getUnread());
+        assertFalse(unread(shard, "bob", 10).getMore());
+        assertEquals(1, room.derivedRows());
+        room.assertFollowedBy(copy);
+    }
+
+    @Test
+    void ownMessagesFromBeforeTheOptionAreNotUnread() {
+        ChangingShard late = new ChangingShard(1, false);
+        late.sendAll(List.of(message("ann", "a"), message("bob", "b"), message("ann", "c")));
+        late.shard.policy(policy -> policy.setChanges(true));
+
+        assertEquals(1, unread(late.shard, "ann", 10).getUnread());
+        assertEquals(2, unread(late.shard, "bob", 10).getUnread());
+    }
+
+    @Test
     void messagesFromBeforeTheOptionAreListedAndCountedButCannotChange() {
         ChangingShard late = new ChangingShard(1, false);
         late.commands.publish("a", "b");

@@ -169,6 +169,9 @@ public final class ChangeApplier implements RemovalListener {
         if (target < 1 || !head.exists() || (original != null && original.expiresMillis() > progress.logTime)) {
             return 0;
         }
+            if (named && index.hidesExpired()) {
+                left -= hideIfExpired(head, serial);
+            }
         List<Located> changes = rows.changes(target, max);
         if (changes.isEmpty()) {
             return 0;
@@ -176,6 +179,16 @@ public final class ChangeApplier implements RemovalListener {
         changes.sort(Comparator.comparingLong(Located::serial));
         changes.forEach(change -> index.drop(rows, change));
         RemovalCause cause = isTrimmed(head, target) ? RemovalCause.WITH_TRIMMED_ORIGINAL : RemovalCause.WITH_ORIGINAL;
+    /** Returns how many it removed. */
+    private int hideIfExpired(ChannelHead head, long serial) {
+        Original original = head.exists() ? new ChangeRows(writes, head).original(serial) : null;
+        if (original == null || original.expiresMillis() > progress.logTime) {
+            return 0;
+        }
+        deletions.hide(head.channel(), Gaps.of(serial, serial, GapCause.GAP_CAUSE_EXPIRED), RemovalCause.EXPIRED);
+        return 1;
+    }
+
         hideAll(head, changes, cause);
         return changes.size();
     }

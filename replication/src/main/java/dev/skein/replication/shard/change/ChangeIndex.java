@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.change;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -53,6 +54,9 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         Label label = message.label();
         if (!label.isChange()) {
             save(rows, new Original(message, expiresMillis));
+            if (expiresMillis != Long.MAX_VALUE && hidesExpired()) {
+                GoneQueue.add(writes, GoneQueue.of(head, message.serial(), Math.max(progress.logTime, expiresMillis)));
+            }
             return;
         }
         if (isFolded(label)) {
@@ -60,6 +64,11 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         }
         byte[] row = message.write(new RowWriter()).done();
         rows.keys(message).forEach(key -> writes.put(key, row));
+    }
+
+    /** Whether expired messages are put into gaps, so that pages and unread counts need not step over them. */
+    boolean hidesExpired() {
+        return progress.hasLevel(FeatureLevel.CROWDS);
     }
 
     private void fold(ChangeRows rows, Located change) {
@@ -140,7 +149,7 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         }
         writes.remove(key);
         Original original = Original.read(row);
-        if (original.lastChange != 0 && original.expiresMillis() != Long.MAX_VALUE) {
+        if ((original.lastChange != 0 || hidesExpired()) && original.expiresMillis() != Long.MAX_VALUE) {
             GoneQueue.remove(writes, GoneQueue.of(rows.head(), serial, original.expiresMillis()));
         }
         if (original.lastChange < rows.head().firstReadable()) {
@@ -176,7 +185,7 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         writes.put(rows.originalKey(original.message().serial()), original.row());
     }
 
-    private static boolean isFolded(Label label) {
+    static boolean isFolded(Label label) {
         return ChangeKinds.isRevision(label.kind()) || ChangeKinds.isReaction(label.kind());
     }
 }

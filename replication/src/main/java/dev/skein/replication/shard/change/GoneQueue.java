@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Reads {@link Keys#GONE}: the messages whose changes must follow them, by the time from which they are gone. A row is
- * only a reminder. The leader names it in an entry, and apply checks it. An instance belongs to one thread.
+ * Reads {@link Keys#GONE}: the messages whose changes must follow them, and from feature level 8 on all that expire,
+ * by the time from which they are gone. A row is only a reminder.
+ * The leader names it in an entry, and apply checks it. An instance belongs to one thread.
  */
 public final class GoneQueue {
     /** Messages named in one entry. Even the longest channel names fit. */

@@ -8,7 +8,7 @@ public enum RemovalCause {
     DELETED_BY_CHANGE,
     /** A later message has the same key. */
     SUPERSEDED,
-    /** A limit by count or bytes has found that their time to live has passed. */
+    /** A limit by count or bytes, or the leader's cleanup, has found that their time to live has passed. */
     EXPIRED,
     /** They are changes of a message that was deleted or has expired. */
     WITH_ORIGINAL,
