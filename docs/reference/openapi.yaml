@@ -1364,6 +1364,11 @@ components:
           additionalProperties:
             type: string
           description: 'After an edit or append: the tags that the next edit keeps.'
+        expires_in_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'Milliseconds until it expires; 0: never.'
     ClientInfo:
       type: object
       description: Who published, or is there.
@@ -1420,6 +1425,9 @@ components:
         user:
           type: string
           description: Only in the server API.
+        outline:
+          type: boolean
+          description: Return `outlines` in place of `publications`.
     ApiFoldedHistoryResult:
       type: object
       description: See skein.client.v1.FoldedHistoryResponse.
@@ -1444,6 +1452,46 @@ components:
           type: integer
           format: int64
           minimum: 0
+        outlines:
+          type: array
+          items:
+            $ref: '#/components/schemas/MessageOutline'
+          description: Oldest first.
+    MessageOutline:
+      type: object
+      description: A folded message without what its author wrote.
+      properties:
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        version:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Of the last edit or append; 0 if there is none.
+        appends:
+          type: integer
+          format: int64
+          minimum: 0
+          description: How many follow the last edit.
+        reactions:
+          type: object
+          additionalProperties:
+            type: integer
+            format: int64
+            minimum: 0
+          description: Users by reaction.
+        own:
+          type: array
+          items:
+            type: string
+          description: The reactions of the reading user.
+        expires_in_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'Milliseconds until it expires; 0: never.'
     ApiUnreadRequest:
       type: object
       description: See skein.client.v1.CountUnreadRequest.
@@ -1981,12 +2029,29 @@ components:
         type:
           type: integer
           format: int32
+        skein_summaries:
+          $ref: '#/components/schemas/SummaryRequest'
+          description: Asks for publications with `skein_summary`. Ignored below feature
+            level 8, and in a namespace without `changes`.
     FilterNode:
       type: object
       description: A filter of tags, which is not offered.
       properties:
         op:
           type: string
+    SummaryRequest:
+      type: object
+      description: See skein.client.v1.SummaryOptions.
+      properties:
+        every_change:
+          type: boolean
+        behind_max:
+          type: integer
+          format: int64
+          minimum: 0
+          description: A subscription that is further behind is not recovered.
+        count_viewers:
+          type: boolean
     UnsubscribeRequest:
       type: object
       description: Ends a subscription.
@@ -2123,6 +2188,69 @@ components:
         key:
           type: string
           description: 'The message''s key; empty: none.'
+        skein_summary:
+          $ref: '#/components/schemas/ChannelSummary'
+          description: In place of everything else, after `SubscribeRequest.skein_summaries`.
+    ChannelSummary:
+      type: object
+      description: See skein.client.v1.Summary.
+      properties:
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        outdated:
+          type: boolean
+        removed:
+          type: array
+          items:
+            $ref: '#/components/schemas/OffsetRange'
+        totals:
+          type: array
+          items:
+            $ref: '#/components/schemas/MessageOutline'
+          description: Each has only the reactions that have changed, and the expiry.
+        own:
+          type: array
+          items:
+            $ref: '#/components/schemas/UserChange'
+        totals_offset:
+          type: integer
+          format: int64
+          minimum: 0
+        viewers:
+          type: integer
+          format: int64
+          minimum: 0
+    OffsetRange:
+      type: object
+      description: Inclusive.
+      properties:
+        first:
+          type: integer
+          format: int64
+          minimum: 0
+        last:
+          type: integer
+          format: int64
+          minimum: 0
+    UserChange:
+      type: object
+      description: A reaction or read marker of the connection's user.
+      properties:
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        kind:
+          type: string
+          description: react, unreact or read.
+        target:
+          type: integer
+          format: int64
+          minimum: 0
+        reaction:
+          type: string
     Join:
       type: object
       properties:

@@ -1,7 +1,8 @@
 package dev.skein.client;
 
 /**
- * Serials that will never be delivered to this subscription. Never comes in place of messages that still exist.
+ * Serials that will never be delivered to this subscription. Only {@link GapCause#SKIPPED} comes in place
+ * of messages that still exist.
  *
  * @param channel full name
  * @param epoch the epoch from here on

@@ -13,5 +13,7 @@ public enum GapCause {
     /** They were deleted or purged. */
     DELETED,
     /** A later message with the same key replaced each of them. */
-    SUPERSEDED
+    SUPERSEDED,
+    /** The subscription was further behind than {@link SummaryOptions#behindMax}. They are still in the history. */
+    SKIPPED
 }

@@ -66,6 +66,18 @@ public interface SkeinClient extends AutoCloseable {
     Subscription subscribe(String channel, SubscribeOptions options, SubscriptionListener listener);
 
     /**
+     * Follows a channel with a large audience. Messages, edits, appends and deletions arrive as usual. Reactions arrive
+     * as totals a few times a second, and other users' read markers not at all. In a namespace without changes, and
+     * below feature level 8, it is an ordinary subscription.
+     *
+     * @param options without explicit demand
+     */
+    default Subscription subscribeSummarised(
+            String channel, SubscribeOptions options, SummaryOptions summaries, SummaryListener listener) {
+        throw new UnsupportedOperationException("subscribeSummarised");
+    }
+
+    /**
      * Follows a channel as a {@code Flow.Publisher}. Each subscriber gets its own subscription, started with the same options and
      * driven by the subscriber's own demand. A refused subscription arrives as {@code onError}.
      */

@@ -9,6 +9,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
+import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
@@ -214,6 +215,11 @@ public interface ShardReplica {
          * after the messages themselves, and before the notice of a deletion. Must not block.
          */
         default void removed(HistoryGap gap) {}
+
+        /** The same, for a listener that also wants to know what it means for folded messages. */
+        default void removed(HistoryGap gap, RemovalEffect effect) {
+            removed(gap);
+        }
 
         /** The replica closed, was fenced, began an epoch, or loaded a snapshot past what was delivered; follow again. */
         void lost();

@@ -28,6 +28,8 @@ import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
+import dev.skein.client.SummaryListener;
+import dev.skein.client.SummaryOptions;
 import dev.skein.client.Unread;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
@@ -52,6 +54,7 @@ import dev.skein.client.internal.core.RouteBook;
 import dev.skein.client.internal.core.SessionLink;
 import dev.skein.client.internal.core.SessionMachine;
 import dev.skein.client.internal.core.SubscriptionState;
+import dev.skein.client.internal.core.Summaries;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
@@ -72,6 +75,7 @@ import dev.skein.client.internal.pattern.PatternContext;
 import dev.skein.client.internal.pattern.PatternSubscriptions;
 import dev.skein.client.recovery.Recovery;
 import dev.skein.client.topology.Regions;
+import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ConsumersGrpc;
 import dev.skein.proto.client.v1.Hello;
@@ -84,6 +88,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -334,6 +339,21 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public Subscription subscribe(String channel, SubscribeOptions options, SubscriptionListener listener) {
+        return subscribe(channel, options, null, listener);
+    }
+
+    @Override
+    public Subscription subscribeSummarised(
+            String channel, SubscribeOptions options, SummaryOptions summaries, SummaryListener listener) {
+        Checks.check(!options.explicitDemand(), "explicitDemand", true, "false in a summarised subscription");
+        return subscribe(channel, options, Objects.requireNonNull(summaries, "summaries"), listener);
+    }
+
+    private Subscription subscribe(
+            String channel,
+            SubscribeOptions options,
+            @Nullable SummaryOptions summaries,
+            SubscriptionListener listener) {
         if (closed.get()) {
             throw new IllegalStateException("the client was closed");
         }
@@ -341,6 +361,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         RunningSubscription running =
                 new RunningSubscription(parsed.full(), listener, listeners, callbacks, counters, () -> clusterId);
         SubscriptionState state = new SubscriptionState(parsed, options, counters, running::start, running::put);
+        if (summaries != null) {
+            state.askFor(new Summaries(summaries, running::put));
+        }
         running.bind(new RunningSubscription.Hooks(
                 messages -> loop.execute(() -> session.request(state, messages)),
                 messages -> loop.execute(() -> session.taken(state, messages)),

@@ -12,6 +12,8 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
+import dev.skein.client.Summary;
+import dev.skein.client.SummaryListener;
 import dev.skein.client.internal.core.Counters;
 import dev.skein.wire.ResumeTokens;
 import java.util.List;
@@ -50,7 +52,7 @@ final class RunningSubscription implements Subscription {
     private final Supplier<String> clusterId;
 
     private final CompletableFuture<Position> started = new CompletableFuture<>();
-    private final Queue<List<SubscriptionEvent>> batches = new ConcurrentLinkedQueue<>();
+    private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
 
     /** Batches put in and not yet taken; the thread that raises it from zero schedules the turn. */
     private final AtomicInteger backlog = new AtomicInteger();
@@ -59,6 +61,9 @@ final class RunningSubscription implements Subscription {
     private volatile @Nullable Position position;
     private volatile boolean silenced;
     private boolean over;
+
+    /** Events that came together, or one summary. */
+    private record Batch(List<SubscriptionEvent> events, @Nullable Summary summary) {}
 
     /** What a subscription asks of the loop. */
     record Hooks(LongConsumer request, LongConsumer taken, Runnable close) {}
@@ -133,6 +138,15 @@ final class RunningSubscription implements Subscription {
                     .filter(Closed.class::isInstance)
                     .forEach(closed -> callbacks.execute(() -> failStart((Closed) closed)));
         }
+        add(new Batch(batch, null));
+    }
+
+    /** Called on the loop. The listener is a {@link SummaryListener}. */
+    void put(Summary summary) {
+        add(new Batch(List.of(), summary));
+    }
+
+    private void add(Batch batch) {
         batches.add(batch);
         if (backlog.getAndIncrement() == 0) {
             listeners.execute(this::turn);
@@ -143,11 +157,15 @@ final class RunningSubscription implements Subscription {
         int handled = 0;
         int events = 0;
         int messages = 0;
-        List<SubscriptionEvent> batch;
+        Batch batch;
         while (events < EVENTS_PER_TURN && (batch = batches.poll()) != null) {
             handled++;
-            events += batch.size();
-            messages += handAll(batch);
+            events += Math.max(1, batch.events.size());
+            messages += handAll(batch.events);
+            if (batch.summary != null) {
+                messages++;
+                hand(batch.summary);
+            }
         }
         if (messages > 0) {
             hooks.taken.accept(messages);
@@ -182,6 +200,17 @@ final class RunningSubscription implements Subscription {
             if (!last) {
                 endAfter(defect);
             }
+        }
+    }
+
+    private void hand(Summary summary) {
+        try {
+            if (!over && !silenced) {
+                ((SummaryListener) listener).onSummary(summary);
+                position = summary.position();
+            }
+        } catch (Throwable defect) {
+            endAfter(defect);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
@@ -54,7 +55,7 @@ final class Followers {
             for (; gap < gaps.size() && gaps.get(gap).afterSlices() == slice; gap++) {
                 Delivery delivery = delivery(gaps.get(gap).channel(), open, deliveries);
                 if (delivery != null) {
-                    delivery.gaps.add(gaps.get(gap).gap());
+                    delivery.gaps.add(gaps.get(gap));
                 }
             }
             if (slice < slices.size()) {
@@ -64,7 +65,8 @@ final class Followers {
         trimmed.forEach((channel, through) -> {
             Delivery delivery = delivery(channel, open, deliveries);
             if (delivery != null) {
-                delivery.gaps.add(Gaps.of(1, through, GapCause.GAP_CAUSE_RETENTION));
+                HistoryGap range = Gaps.of(1, through, GapCause.GAP_CAUSE_RETENTION);
+                delivery.gaps.add(new TailGap(channel, range, RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED, slices.size()));
             }
         });
         return deliveries;
@@ -118,7 +120,7 @@ final class Followers {
     record Delivery(
             String channel,
             List<TailSlice> slices,
-            List<HistoryGap> gaps,
+            List<TailGap> gaps,
             List<ChannelListeners<ChannelKey, Consumer<TailListener>>.Registration> followers) {
 
         /** Encodes once, for all. */
@@ -133,7 +135,7 @@ final class Followers {
                 TailBatch batch = new TailBatch(channel, epoch, encoded);
                 tell(listener -> listener.appended(batch));
             }
-            gaps.forEach(gap -> tell(listener -> listener.removed(gap)));
+            gaps.forEach(each -> tell(listener -> listener.removed(each.gap(), each.effect())));
         }
 
         private void tell(Consumer<TailListener> event) {

@@ -67,7 +67,7 @@ final class ShardState {
 
     final Progress progress;
 
-    final TailEvents tails = new TailEvents();
+    final TailEvents tails;
 
     /** What became of the last entry, if it deletes or restores messages. */
     @Nullable
@@ -119,6 +119,7 @@ final class ShardState {
         consumers = new ConsumerTable(writes, progress);
         ChangeIndex labelled = new ChangeIndex(writes, progress);
         changes = new ChangeApplier(labelled, channels, deletions);
+        tails = new TailEvents(changes::takeUndone);
         imports = new ImportApplier(
                 progress,
                 channels,

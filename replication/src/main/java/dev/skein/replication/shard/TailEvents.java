@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.RemovalCause;
@@ -11,6 +12,7 @@ import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** What the followers of a shard's channels learn from the present batch. Owned by the apply thread. */
 final class TailEvents implements RemovalListener {
@@ -25,22 +27,29 @@ final class TailEvents implements RemovalListener {
     /** Whether channels have changed in a way that their followers cannot be told. */
     boolean broken;
 
+    private final BooleanSupplier undidChanges;
+
+    /** @param undidChanges whether the deletion that is being reported had changes of earlier messages */
+    TailEvents(BooleanSupplier undidChanges) {
+        this.undidChanges = undidChanges;
+    }
+
     @Override
     public void hidden(ChannelHead head, HistoryGap range, RemovalCause cause) {
-        boolean isNews =
+        RemovalEffect effect =
                 switch (cause) {
-                    case DELETED,
-                            DELETED_BY_CHANGE,
-                            SUPERSEDED,
-                            WITH_ORIGINAL,
-                            WITH_TRIMMED_ORIGINAL,
-                            REPLACED_BY_EDIT,
-                            LETTER_ENDED -> true;
+                    case DELETED ->
+                        undidChanges.getAsBoolean()
+                                ? RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES
+                                : RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
+                    case SUPERSEDED, LETTER_ENDED -> RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
+                    case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT ->
+                        RemovalEffect.REMOVAL_EFFECT_IMPLIED;
                     // Followers know each message's time to live, and a restore ends all tails.
-                    case EXPIRED, RESTORED -> false;
+                    case EXPIRED, RESTORED -> null;
                 };
-        if (isNews) {
-            gaps.add(new TailGap(ChannelKey.of(head.channel()), range, slices.size()));
+        if (effect != null) {
+            gaps.add(new TailGap(ChannelKey.of(head.channel()), range, effect, slices.size()));
         }
     }
 

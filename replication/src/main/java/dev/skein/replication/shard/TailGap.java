@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.wire.ChannelKey;
 
 /**
@@ -8,4 +9,4 @@ import dev.skein.wire.ChannelKey;
  *
  * @param afterSlices how many of the batch's new slices came before
  */
-record TailGap(ChannelKey channel, HistoryGap gap, int afterSlices) {}
+record TailGap(ChannelKey channel, HistoryGap gap, RemovalEffect effect, int afterSlices) {}

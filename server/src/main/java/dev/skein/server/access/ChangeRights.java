@@ -37,7 +37,8 @@ public record ChangeRights(Caller caller) {
         return denied == null ? caller.mayRead(channels) : denied;
     }
 
-    private @Nullable Error mayActAs(String named) {
+    /** Checks the user that a request names, which may be none. */
+    public @Nullable Error mayActAs(String named) {
         return named.isEmpty() || isService() || named.equals(caller.user()) ? null : foreign(named);
     }
 

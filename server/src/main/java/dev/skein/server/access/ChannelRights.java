@@ -179,6 +179,14 @@ public final class ChannelRights {
         return problem == null ? missingPermission(permission, written) : problem;
     }
 
+    /** Checks the count of viewers for a subscriber. It needs no namespace with presence, but the same rights. */
+    public @Nullable Error maySeeViewers(String written) {
+        Error denied = mayContinue(PERMISSION_PRESENCE, written);
+        return denied != null || !isUser()
+                ? denied
+                : rules(written).denial(PERMISSION_PRESENCE, caller.user(), () -> true);
+    }
+
     /** Checks a subscription, which may start {@code inPast} only where the namespace lets users recover. */
     public @Nullable Error maySubscribe(String written, boolean inPast) {
         Error denied = caller.may(PERMISSION_SUBSCRIBE, written);

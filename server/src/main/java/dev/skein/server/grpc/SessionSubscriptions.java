@@ -15,11 +15,13 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.StartPace;
 import dev.skein.server.messaging.fanout.Subscription;
+import dev.skein.server.messaging.summary.SharedSummary;
 import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.List;
@@ -115,10 +117,21 @@ final class SessionSubscriptions implements Outlet {
 
     private void start(Subscribe subscribe) {
         int id = subscribe.getSubscriptionId();
-        Subscription opened = parts.fanout().open(subscribe, session.loop(), this, error -> refuse(id, error));
+        Subscription opened =
+                parts.fanout().open(withUser(subscribe), session.loop(), this, error -> refuse(id, error));
         if (opened != null) {
             open.put(id, opened);
         }
+    }
+
+    private Subscribe withUser(Subscribe subscribe) {
+        if (caller == null || !subscribe.hasSummaries()) {
+            return subscribe;
+        }
+        Subscribe.Builder named = subscribe.toBuilder();
+        named.getSummariesBuilder()
+                .setUser(new ChangeRights(caller).user(subscribe.getSummaries().getUser()));
+        return named.build();
     }
 
     private @Nullable Error refusal(Subscribe subscribe) {
@@ -138,7 +151,12 @@ final class SessionSubscriptions implements Outlet {
     private @Nullable Error denial(Subscribe subscribe) {
         Start start = subscribe.getStart();
         boolean inPast = !start.hasLatest() && start.getFromCase() != Start.FromCase.FROM_NOT_SET;
-        return caller == null ? null : caller.rights().maySubscribe(subscribe.getChannel(), inPast);
+        if (caller == null) {
+            return null;
+        }
+        Error denied =
+                new ChangeRights(caller).mayActAs(subscribe.getSummaries().getUser());
+        return denied == null ? caller.rights().maySubscribe(subscribe.getChannel(), inPast) : denied;
     }
 
     void demand(Demand demand) {
@@ -214,7 +232,19 @@ final class SessionSubscriptions implements Outlet {
                 .setSubscribed(Subscribed.newBuilder()
                         .setSubscriptionId(subscription.id())
                         .setPosition(position(epoch, serial))
-                        .setLastSerial(lastSerial)));
+                        .setLastSerial(lastSerial)
+                        .setSummarised(subscription.isSummarised())));
+    }
+
+    @Override
+    public boolean maySeeViewers(Subscription subscription) {
+        return caller == null || caller.rights().maySeeViewers(subscription.channel()) == null;
+    }
+
+    @Override
+    public void summary(Subscription subscription, SharedSummary shared) {
+        session.frames.send(
+                ServerFrame.newBuilder().setSummary(shared.summary().toBuilder().setSubscriptionId(subscription.id())));
     }
 
     @Override

@@ -33,11 +33,14 @@ final class SubscribeStream extends ServerStream {
     @Override
     void begin() {
         if (!ended) {
-            subscription.subscribe(Subscribe.newBuilder()
+            Subscribe.Builder subscribe = Subscribe.newBuilder()
                     .setChannel(request.getChannel())
                     .setStart(request.getStart())
-                    .setDemand(Long.MAX_VALUE)
-                    .build());
+                    .setDemand(Long.MAX_VALUE);
+            if (request.hasSummaries()) {
+                subscribe.setSummaries(request.getSummaries());
+            }
+            subscription.subscribe(subscribe.build());
         }
     }
 

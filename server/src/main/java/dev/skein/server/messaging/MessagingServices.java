@@ -26,6 +26,8 @@ import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.Sources;
+import dev.skein.server.messaging.summary.ViewerCounts;
+import dev.skein.server.messaging.summary.ViewerTotals;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.peer.locate.Locations;
@@ -56,6 +58,7 @@ public final class MessagingServices implements AutoCloseable {
     private final Sources sources;
     private final Fanout fanout;
     private final FoldedReads folded;
+    private final ViewerTotals viewerTotals;
     private final ChannelDeleter deleter;
     private final PresenceDesk presence;
     private final SessionRegistry sessions;
@@ -106,11 +109,14 @@ public final class MessagingServices implements AutoCloseable {
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
         ChannelReads reads = new ChannelReads(sources, calls, loops);
         folded = new FoldedReads(shards, calls, readers, loops);
+        viewerTotals = new ViewerTotals(parts.time);
         fanout = new Fanout(
                 parts.self.clusterId(),
                 shards,
                 sources,
                 reads,
+                folded,
+                new ViewerCounts(calls, viewerTotals, loops.of(3)),
                 loops,
                 parts.time,
                 parts.random,
@@ -139,7 +145,7 @@ public final class MessagingServices implements AutoCloseable {
 
     /** For the node-to-node port: NodeService. The gateway is empty on a node without one. */
     public BindableService nodeService(Optional<? extends GatewayCalls> gateway) {
-        return new NodeCalls(parts.replication, shards, proposals.counts(), readers, loops, gateway);
+        return new NodeCalls(parts.replication, shards, proposals.counts(), viewerTotals, readers, loops, gateway);
     }
 
     public Parts parts() {

@@ -198,7 +198,7 @@ public final class SessionMachine {
         }
         switch (frame.getFrameCase()) {
             case RECEIPTS -> publishes.answered(frame.getReceipts());
-            case SUBSCRIBED, MESSAGES, CAUGHT_UP, GAP, SUBSCRIPTION_CLOSED -> {
+            case SUBSCRIBED, MESSAGES, CAUGHT_UP, GAP, SUMMARY, SUBSCRIPTION_CLOSED -> {
                 subscriptions.onFrame(frame);
                 if (!subscriptions.needsOldStream()) {
                     finishHandover();

@@ -15,6 +15,7 @@ import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.client.v1.Subscribed;
+import dev.skein.proto.client.v1.Summary;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.error.v1.RetryClass;
@@ -59,6 +60,11 @@ public final class SubscriptionState {
     private final Consumer<Position> started;
     private final Counters counters;
 
+    private @Nullable Summaries summaries;
+
+    /** Whether the server leaves out reactions and read markers, so that a missing serial is no error. */
+    private boolean summarised;
+
     private @Nullable Position position;
 
     /** Set when the next start is at a serial of an epoch that isn't known yet. */
@@ -92,6 +98,11 @@ public final class SubscriptionState {
         this.requested = options.explicitDemand() ? 0 : Long.MAX_VALUE;
     }
 
+    /** Call it before the subscription starts. */
+    public void askFor(Summaries wanted) {
+        summaries = wanted;
+    }
+
     Optional<Position> position() {
         return Optional.ofNullable(position);
     }
@@ -104,12 +115,12 @@ public final class SubscriptionState {
     Subscribe subscribe(int id) {
         granted = 0;
         granted = grant();
-        return Subscribe.newBuilder()
+        Subscribe.Builder subscribe = Subscribe.newBuilder()
                 .setSubscriptionId(id)
                 .setChannel(channel.full())
                 .setStart(start())
-                .setDemand(granted)
-                .build();
+                .setDemand(granted);
+        return (summaries == null ? subscribe : subscribe.setSummaries(summaries.request())).build();
     }
 
     /** The application asks for more messages; what to tell the server now, if anything. */
@@ -135,6 +146,7 @@ public final class SubscriptionState {
         if (frame.getPosition().getSerial() < 0) {
             return Next.RESTART;
         }
+        summarised = summaries != null && frame.getSummarised();
         Position from = Wire.position(frame.getPosition());
         if (position == null || newEpoch) {
             boolean first = position == null;
@@ -179,9 +191,29 @@ public final class SubscriptionState {
         }
     }
 
-    /** Two streams together could deliver more than the application has asked for. */
+    /** Two streams together could deliver more than the application has asked for, or pass a gap unnoticed. */
     boolean takesTwoStreams() {
-        return !options.explicitDemand();
+        return !options.explicitDemand() && !summarised;
+    }
+
+    Next summary(Summary frame) {
+        long epoch = frame.getPosition().getEpoch();
+        adoptFirstEpoch(epoch);
+        if (summaries == null || position == null || newEpoch || (epoch != 0 && epoch != position.epoch())) {
+            return Next.RESTART;
+        }
+        granted = Math.max(0, granted - 1);
+        buffered++;
+        if (summarised && frame.getPosition().getSerial() > position.serial()) {
+            position = new Position(position.epoch(), frame.getPosition().getSerial());
+        }
+        summaries.deliver(channel.full(), position, frame);
+        return Next.GO_ON;
+    }
+
+    /** Whether the server has skipped something without saying so, if it goes on after this serial. */
+    private boolean isBeyond(long serial) {
+        return serial > position.serial() && !summarised;
     }
 
     Next gap(dev.skein.proto.client.v1.Gap frame) {
@@ -192,19 +224,20 @@ public final class SubscriptionState {
         if (cause == GapCause.NEW_EPOCH) {
             if (!frame.getContinuous()) {
                 tellGap(frame.getEpoch(), frame.getFirstSerial(), frame.getLastSerial(), cause);
-            } else if (frame.getLastSerial() != position.serial()) {
+            } else if (frame.getLastSerial() < position.serial() || isBeyond(frame.getLastSerial())) {
                 return Next.RESTART;
             }
             position = new Position(frame.getEpoch(), frame.getLastSerial());
             return Next.GO_ON;
         }
         adoptFirstEpoch(frame.getEpoch());
-        if (frame.getEpoch() != position.epoch() || frame.getFirstSerial() > position.serial() + 1) {
+        if (frame.getEpoch() != position.epoch() || isBeyond(frame.getFirstSerial() - 1)) {
             return Next.RESTART;
         }
         if (frame.getLastSerial() > position.serial()) {
             if (frame.getCause() != dev.skein.proto.client.v1.GapCause.GAP_CAUSE_BEFORE_START) {
-                tellGap(frame.getEpoch(), position.serial() + 1, frame.getLastSerial(), cause);
+                long first = Math.max(frame.getFirstSerial(), position.serial() + 1);
+                tellGap(frame.getEpoch(), first, frame.getLastSerial(), cause);
             }
             position = new Position(frame.getEpoch(), frame.getLastSerial());
         }
@@ -303,7 +336,7 @@ public final class SubscriptionState {
     /** Whether the message fits the position. */
     private boolean message(long epoch, StoredMessage stored, List<SubscriptionEvent> inOrder) {
         long after = stored.getEphemeral() ? stored.getSerial() : stored.getSerial() - 1;
-        if (after > position.serial()) {
+        if (isBeyond(after)) {
             return false;
         }
         if (after < position.serial()) {

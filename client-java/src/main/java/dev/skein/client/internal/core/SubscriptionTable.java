@@ -143,6 +143,7 @@ final class SubscriptionTable {
                 on(frame.getSubscribed().getSubscriptionId(), state -> state.subscribed(frame.getSubscribed()));
             case MESSAGES -> on(frame.getMessages().getSubscriptionId(), state -> state.messages(frame.getMessages()));
             case GAP -> on(frame.getGap().getSubscriptionId(), state -> state.gap(frame.getGap()));
+            case SUMMARY -> on(frame.getSummary().getSubscriptionId(), state -> state.summary(frame.getSummary()));
             case CAUGHT_UP ->
                 on(frame.getCaughtUp().getSubscriptionId(), state -> {
                     byOldId.remove(entries.get(state).oldId);

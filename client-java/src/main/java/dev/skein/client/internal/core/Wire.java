@@ -27,6 +27,7 @@ public final class Wire {
             case GAP_CAUSE_NEW_EPOCH -> GapCause.NEW_EPOCH;
             case GAP_CAUSE_DELETED -> GapCause.DELETED;
             case GAP_CAUSE_SUPERSEDED -> GapCause.SUPERSEDED;
+            case GAP_CAUSE_SKIPPED -> GapCause.SKIPPED;
             default -> GapCause.UNKNOWN;
         };
     }

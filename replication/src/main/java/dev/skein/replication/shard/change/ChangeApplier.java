@@ -49,6 +49,8 @@ public final class ChangeApplier implements RemovalListener {
     private final List<Deleted> deleted = new ArrayList<>();
     private final List<GoneMessage> gone = new ArrayList<>();
 
+    private boolean undone;
+
     private record Deleted(String channel, List<Located> messages, RemovalCause cause) {}
 
     public ChangeApplier(ChangeIndex index, ChannelTable channels, Deletions deletions) {
@@ -121,7 +123,19 @@ public final class ChangeApplier implements RemovalListener {
         List<Located> messages = new ArrayList<>();
         ReadableMessages.forEach(
                 writes, head, from, last, part -> messages.addAll(Located.of(part.run(), part.first(), part.last())));
+        undone |= !isPurge && messages.stream().anyMatch(each -> foldsInto(each.label(), first));
         gone.addAll(index.remove(head, messages, isPurge));
+    }
+
+    private static boolean foldsInto(Label change, long before) {
+        return ChangeIndex.isFolded(change) && change.target() < before;
+    }
+
+    /** Whether a removal since the last call has undone a change of an earlier message. It affects no stored state. */
+    public boolean takeUndone() {
+        boolean taken = undone;
+        undone = false;
+        return taken;
     }
 
     /** Replicas may differ in the rows of a purged run, so its changes are left to the leader. */
@@ -155,6 +169,9 @@ public final class ChangeApplier implements RemovalListener {
         for (int i = 0; i < messages.size() && left > 0; i++) {
             ChannelHead head = channels.head(messages.get(i).getChannel());
             long serial = messages.get(i).getSerial();
+            if (named && index.hidesExpired()) {
+                left -= hideIfExpired(head, serial);
+            }
             left -= removeChanges(head, serial, left);
             if (left > 0 && !(named && new ChangeRows(writes, head).awaitsTrim(serial))) {
                 GoneQueue.remove(writes, messages.get(i));
@@ -162,23 +179,6 @@ public final class ChangeApplier implements RemovalListener {
         }
     }
 
-    /** Returns how many it removed. */
-    private int removeChanges(ChannelHead head, long target, int max) {
-        ChangeRows rows = new ChangeRows(writes, head);
-        Original original = rows.original(target);
-        if (target < 1 || !head.exists() || (original != null && original.expiresMillis() > progress.logTime)) {
-            return 0;
-        }
-            if (named && index.hidesExpired()) {
-                left -= hideIfExpired(head, serial);
-            }
-        List<Located> changes = rows.changes(target, max);
-        if (changes.isEmpty()) {
-            return 0;
-        }
-        changes.sort(Comparator.comparingLong(Located::serial));
-        changes.forEach(change -> index.drop(rows, change));
-        RemovalCause cause = isTrimmed(head, target) ? RemovalCause.WITH_TRIMMED_ORIGINAL : RemovalCause.WITH_ORIGINAL;
     /** Returns how many it removed. */
     private int hideIfExpired(ChannelHead head, long serial) {
         Original original = head.exists() ? new ChangeRows(writes, head).original(serial) : null;
@@ -189,6 +189,20 @@ public final class ChangeApplier implements RemovalListener {
         return 1;
     }
 
+    /** Returns how many it removed. */
+    private int removeChanges(ChannelHead head, long target, int max) {
+        ChangeRows rows = new ChangeRows(writes, head);
+        Original original = rows.original(target);
+        if (target < 1 || !head.exists() || (original != null && original.expiresMillis() > progress.logTime)) {
+            return 0;
+        }
+        List<Located> changes = rows.changes(target, max);
+        if (changes.isEmpty()) {
+            return 0;
+        }
+        changes.sort(Comparator.comparingLong(Located::serial));
+        changes.forEach(change -> index.drop(rows, change));
+        RemovalCause cause = isTrimmed(head, target) ? RemovalCause.WITH_TRIMMED_ORIGINAL : RemovalCause.WITH_ORIGINAL;
         hideAll(head, changes, cause);
         return changes.size();
     }

@@ -35,8 +35,7 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
     public record Reaction(long target, long hash) {}
 
     /** The readable message with a serial, which may have expired. Null also for a change. */
-    @Nullable
-    Original original(long serial) {
+    public @Nullable Original original(long serial) {
         byte[] row = serial < head.firstReadable() ? null : state.get(originalKey(serial));
         return row == null ? null : Original.read(row);
     }

@@ -59,6 +59,7 @@ final class FoldedReader {
     private final ChangeRows rows;
     private final List<FoldedMessage> newestFirst = new ArrayList<>();
     private final List<String> viewers;
+    private final List<Long> serials;
 
     /** What each reaction total of the page stands for, in the page's order. */
     private final Deque<ChangeRows.Reaction> reactions = new ArrayDeque<>();
@@ -86,6 +87,7 @@ final class FoldedReader {
         this.head = ChannelHead.of(view, progress, request.getChannel());
         this.rows = new ChangeRows(view, head);
         this.viewers = wanted.getViewersList();
+        this.serials = wanted.getSerialsList();
         progress.advanceTime(wallMillis);
     }
 
@@ -99,8 +101,8 @@ final class FoldedReader {
 
     private FoldedHistoryResponse readPage() {
         long last = request.getBefore() == 0 ? head.lastSerial : Math.min(head.lastSerial, request.getBefore() - 1);
-        long next = readLabelled(last);
-        if (next == 0) {
+        long next = serials.isEmpty() ? readLabelled(last) : readNamed();
+        if (next == 0 && serials.isEmpty()) {
             next = readUnlabelled(Math.min(last, head.firstLabelled() - 1));
         }
         return FoldedHistoryResponse.newBuilder()
@@ -129,9 +131,7 @@ final class FoldedReader {
         extraReads = 0;
         for (Original original : page) {
             long serial = original.message().serial();
-            List<Long> hashes = original.reactions().keySet().stream()
-                    .sorted(Comparator.comparing(hash -> name(serial, hash)))
-                    .toList();
+            List<Long> hashes = reactionsByName(original);
             if (extraReads >= EXTRA_READS_MAX || !take(fold(original, hashes))) {
                 return serial;
             }
@@ -140,7 +140,24 @@ final class FoldedReader {
         return next;
     }
 
-    /** The same for the messages from before changes were enabled. */
+    /** The reactions and the expiry of the requested messages, whatever their size. Returns 0. */
+    private long readNamed() {
+        for (long serial : Lists.reverse(serials)) {
+            Original original = rows.original(serial);
+            if (original != null && original.expiresMillis() > progress.logTime) {
+                newestFirst.add(outline(original, reactionsByName(original)).build());
+            }
+        }
+        return 0;
+    }
+
+    private List<Long> reactionsByName(Original original) {
+        return original.reactions().keySet().stream()
+                .sorted(Comparator.comparing(hash -> name(original.message().serial(), hash)))
+                .toList();
+    }
+
+    /** Like {@link #readLabelled}, for the messages from before changes were enabled. */
     private long readUnlabelled(long last) {
         int wanted = request.getLimit() - newestFirst.size();
         if (last < head.firstReadable() || wanted == 0) {
@@ -151,8 +168,9 @@ final class FoldedReader {
         ChannelPage page = new PageReader(view, entries, query, progress.logTime).read();
         for (TailMessage message : page.messages()) {
             if (!take(FoldedMessage.newBuilder()
-                    .setMessage(message.stored())
+                    .setMessage(request.getOutline() ? withOnly(message.serial()) : message.stored())
                     .setVersion(message.serial())
+                    .setExpiresInMs(expiresIn(message.expiresMillis()))
                     .build())) {
                 return message.serial();
             }
@@ -184,18 +202,44 @@ final class FoldedReader {
                 .build();
     }
 
+    private FoldedMessage.Builder outline(Original original, List<Long> hashes) {
+        return FoldedMessage.newBuilder()
+                .setMessage(withOnly(original.message().serial()))
+                .setVersion(original.version())
+                .addAllReactions(Lists.transform(hashes, hash -> total(original, hash)))
+                .setExpiresInMs(expiresIn(original.expiresMillis()));
+    }
+
+    private static StoredMessage withOnly(long serial) {
+        return StoredMessage.newBuilder().setSerial(serial).build();
+    }
+
+    private long expiresIn(long expiresMillis) {
+        return expiresMillis == Long.MAX_VALUE ? 0 : Math.max(1, expiresMillis - progress.logTime);
+    }
+
+    private int countAppends(Original original) {
+        long content = original.content().serial();
+        int count = original.version() == content
+                ? 0
+                : rows.revisions(original.message().serial(), content).size();
+        extraReads += count;
+        return count;
+    }
+
     private FoldedMessage fold(Original original, List<Long> hashes) {
         long serial = original.message().serial();
-
+        FoldedMessage.Builder folded = outline(original, hashes);
+        if (request.getOutline()) {
+            return folded.setAppendCount(countAppends(original)).build();
+        }
         PlacedMessage placed = readOriginal(original.message());
         MessageBody body = decode(placed, original.message());
-        FoldedMessage.Builder folded = FoldedMessage.newBuilder().setVersion(original.version());
         if (original.version() != serial) {
             body = revise(original, new Revisions(body, LetterFormat.isLetter(placed.producer()), folded));
             extraReads += folded.getAppendsCount();
         }
-        return folded.addAllReactions(Lists.transform(hashes, hash -> total(original, hash)))
-                .setMessage(StoredMessage.newBuilder()
+        return folded.setMessage(StoredMessage.newBuilder()
                         .setSerial(serial)
                         .setShardSerial(placed.shardSerial())
                         .setTimeMs(placed.timeMillis())

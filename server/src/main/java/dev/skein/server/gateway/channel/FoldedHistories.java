@@ -23,12 +23,13 @@ public record FoldedHistories(EdgeParts parts, Requester requester) {
                 .setLimit(request.getLimit())
                 .setLocal(request.getLocal())
                 .setIncludes(request.getIncludes())
+                .setOutline(request.getOutline())
                 .setUser(user)
                 .build();
         return parts.folded()
                 .onBehalfOf(requester)
                 .page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
-                .thenApply(ApiChanges::page);
+                .thenApply(request.getOutline() ? ApiChanges::outline : ApiChanges::page);
     }
 
     public CompletableFuture<ApiUnreadResult> unread(ApiUnreadRequest request, String user) {

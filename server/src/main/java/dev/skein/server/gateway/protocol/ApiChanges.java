@@ -8,6 +8,7 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.FoldedMessage;
+import dev.skein.proto.client.v1.ReactionTotal;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.edge.v1.ApiAppend;
 import dev.skein.proto.edge.v1.ApiChange;
@@ -16,6 +17,7 @@ import dev.skein.proto.edge.v1.ApiPublication;
 import dev.skein.proto.edge.v1.ApiUnread;
 import dev.skein.proto.edge.v1.HookRequest;
 import dev.skein.proto.edge.v1.HookResult;
+import dev.skein.proto.edge.v1.MessageOutline;
 import dev.skein.wire.ChangeKinds;
 import java.util.Base64;
 
@@ -77,13 +79,40 @@ public final class ApiChanges {
 
     public static ApiFoldedHistoryResult page(FoldedHistoryResponse page) {
         long epoch = page.getPosition().getEpoch();
-        return ApiFoldedHistoryResult.newBuilder()
+        return withoutMessages(page)
                 .addAllPublications(Lists.transform(page.getMessagesList(), message -> folded(message, epoch)))
-                .setOffset(page.getPosition().getSerial())
-                .setEpoch(Publications.epoch(epoch))
-                .setBefore(page.getBefore())
-                .setRead(page.getRead())
                 .build();
+    }
+
+    public static ApiFoldedHistoryResult outline(FoldedHistoryResponse page) {
+        return withoutMessages(page)
+                .addAllOutlines(Lists.transform(page.getMessagesList(), ApiChanges::outline))
+                .build();
+    }
+
+    private static ApiFoldedHistoryResult.Builder withoutMessages(FoldedHistoryResponse page) {
+        return ApiFoldedHistoryResult.newBuilder()
+                .setOffset(page.getPosition().getSerial())
+                .setEpoch(Publications.epoch(page.getPosition().getEpoch()))
+                .setBefore(page.getBefore())
+                .setRead(page.getRead());
+    }
+
+    /** A replica of an earlier release has returned the whole message. */
+    private static MessageOutline outline(FoldedMessage message) {
+        long serial = message.getMessage().getSerial();
+        MessageOutline.Builder outline = MessageOutline.newBuilder()
+                .setOffset(serial)
+                .setVersion(message.getVersion() == serial ? 0 : message.getVersion())
+                .setAppends(message.getAppendCount() + message.getAppendsCount())
+                .setExpiresInMs(message.getExpiresInMs());
+        for (ReactionTotal total : message.getReactionsList()) {
+            outline.putReactions(total.getReaction(), total.getCount());
+            if (total.getOwn()) {
+                outline.addOwn(total.getReaction());
+            }
+        }
+        return outline.build();
     }
 
     public static ApiUnread count(String written, UnreadCount count) {
@@ -101,7 +130,8 @@ public final class ApiChanges {
         ApiPublication.Builder folded =
                 Publications.forApi(Publications.of(message.getMessage(), epoch), Codecs.JSON).toBuilder()
                         .setVersion(message.getVersion())
-                        .setEdited(message.getEditedMs());
+                        .setEdited(message.getEditedMs())
+                        .setExpiresInMs(message.getExpiresInMs());
         if (message.hasEditor()) {
             folded.setEditor(message.getEditor());
         }

@@ -17,6 +17,7 @@ import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.MemberPushes;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.messaging.presence.MemberFeeds;
 import dev.skein.server.messaging.presence.PresenceDesk.Place;
 import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayList;
@@ -56,9 +57,10 @@ final class EdgePresence {
      * A subscription's answer is out.
      *
      * @param wantsEvents whether the client asked who comes and goes
+     * @param thinned whether a few of those events per second are enough
      * @param claims an issuer's word, which stands above the namespace's
      */
-    void began(String channel, boolean wantsEvents, ChannelClaims claims) {
+    void began(String channel, boolean wantsEvents, boolean thinned, ChannelClaims claims) {
         Place place = parts.presence().find(PrivateChannels.normalize(channel)).orElse(null);
         if (closed || place == null) {
             return;
@@ -68,7 +70,17 @@ final class EdgePresence {
         Boolean watches = claims.watches();
         if (watches == null ? tells(place.options(), wantsEvents) && unruly(channel) == null : watches) {
             being.needsPermission = watches == null;
-            being.watch = parts.presence().watch(place, loop, events -> push(channel, being, events));
+            being.watch = parts.presence().watch(place, loop, new MemberFeeds.Listener() {
+                @Override
+                public void changed(List<PresenceEvent> events) {
+                    push(channel, being, events);
+                }
+
+                @Override
+                public boolean isThinned() {
+                    return thinned;
+                }
+            });
         }
         if (being.member) {
             enter(channel, place);

@@ -26,8 +26,10 @@ import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Pushes;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.gateway.protocol.SummaryPushes;
 import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Subscription;
+import dev.skein.server.messaging.summary.SharedSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -296,14 +298,18 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
 
     private void start(Start.Builder start) {
         number = channels.register(this);
-        Subscribe subscribe = Subscribe.newBuilder()
+        Subscribe.Builder subscribe = Subscribe.newBuilder()
                 .setSubscriptionId(number)
                 .setChannel(PrivateChannels.normalize(channel()))
                 .setStart(start)
                 // One message proves a position; what else was missed may be much, and waits until the answer is out.
-                .setDemand(recovering ? 1 : released ? Long.MAX_VALUE : 0)
-                .build();
-        source = parts.fanout().open(subscribe, session.client().loop(), channels, error -> refuse(Refusal.of(error)));
+                .setDemand(recovering ? 1 : released ? Long.MAX_VALUE : 0);
+        if (request.hasSkeinSummaries()) {
+            subscribe.setSummaries(SummaryPushes.options(
+                    request.getSkeinSummaries(), session.credential().user()));
+        }
+        source = parts.fanout()
+                .open(subscribe.build(), session.client().loop(), channels, error -> refuse(Refusal.of(error)));
     }
 
     /** The position is no good: the client hears so, and begins with the newest message. */
@@ -351,6 +357,12 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
             before = granted.differences() ? each : null;
         }
         session.client().push(pushes);
+    }
+
+    /** Only a client's own subscription asks for summaries, and that is never held. */
+    void summary(SharedSummary summary) {
+        proved();
+        session.client().push(List.of(SummaryPushes.of(session.client().codec(), channel(), summary)));
     }
 
     void caughtUp() {
@@ -432,7 +444,8 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     /** The client knows that it is subscribed: it is in the channel. */
     private void enter() {
         if (phase == Phase.LIVE) {
-            channels.presence().began(channel(), request.getJoinLeave(), terms.claims());
+            boolean thinned = source != null && source.isSummarised();
+            channels.presence().began(channel(), request.getJoinLeave(), thinned, terms.claims());
         }
     }
 

@@ -9,9 +9,11 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.Subscription;
+import dev.skein.server.messaging.summary.SharedSummary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +195,21 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     @Override
     public void messages(Subscription subscription, long epoch, List<TailMessage> messages) {
         of(subscription, mine -> mine.messages(epoch, messages));
+    }
+
+    @Override
+    public boolean maySeeViewers(Subscription subscription) {
+        Caller caller = session.credential().caller();
+        String channel = subscription.channel();
+        return caller == null
+                ? ChannelRules.of(parts.shards(), channel).refusal(null, Permission.PERMISSION_PRESENCE, () -> true)
+                        == null
+                : caller.rights().maySeeViewers(channel) == null;
+    }
+
+    @Override
+    public void summary(Subscription subscription, SharedSummary summary) {
+        of(subscription, mine -> mine.summary(summary));
     }
 
     @Override

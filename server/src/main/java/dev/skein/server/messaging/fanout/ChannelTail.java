@@ -3,24 +3,29 @@ package dev.skein.server.messaging.fanout;
 import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
+import dev.skein.server.messaging.fanout.TailRing.Growth;
 import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
+import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.messaging.source.StartConfirmation;
+import dev.skein.server.messaging.summary.Summariser;
+import dev.skein.server.messaging.summary.Thinning;
 import dev.skein.server.peer.locate.ShardMap.Located;
 import dev.skein.server.runtime.loop.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +43,15 @@ final class ChannelTail {
     private final Located located;
     private final String channel;
     private final ShardId shard;
-    private final TailRing ring;
+    private final TailView all;
     private final Sources sources;
     private final Loop loop;
     private final Backoff backoff;
 
-    /** Of the loops that have had subscriptions. */
-    private final Map<Loop, TailReaders> readers = new ConcurrentHashMap<>();
+    /** The ring of all messages, and then that of the summarised subscriptions, once there has been one. */
+    private volatile List<TailView> views;
+
+    private volatile @Nullable Summariser summariser;
 
     // Owned by the loop.
     private final List<Runnable> unconfirmed = new ArrayList<>();
@@ -60,7 +67,8 @@ final class ChannelTail {
         this.located = located;
         this.channel = located.name().full();
         this.shard = located.shard();
-        this.ring = ring;
+        this.all = new TailView(ring);
+        this.views = List.of(all);
         this.sources = sources;
         this.loop = loop;
         this.backoff = Backoff.withEqualJitter(Duration.ofMillis(20), Duration.ofSeconds(1), random);
@@ -83,13 +91,36 @@ final class ChannelTail {
         return deleted;
     }
 
-    TailRing ring() {
-        return ring;
+    TailView all() {
+        return all;
     }
 
-    /** The waiting room of a subscription's loop. Whoever has it before looking at the ring misses no change. */
-    TailReaders readers(Loop of) {
-        return readers.computeIfAbsent(of, TailReaders::new);
+    /** The messages that summarised subscriptions get. */
+    synchronized TailView thinned() {
+        if (views.size() == 1) {
+            views = List.of(all, new TailView(all.ring().filtered(new Thinning())));
+        }
+        return views.get(1);
+    }
+
+    synchronized Summariser summariser(FoldedReads reads, TimeSource time) {
+        Summariser present = summariser;
+        if (present == null) {
+            present = new Summariser(
+                    loop, time, (serials, includes) -> reads.outlines(located, serials, includes), this::wakeReaders);
+            if (all.ring().isStarted()) {
+                present.started(all.ring().epoch(), all.ring().lastSerial());
+            }
+            summariser = present;
+        }
+        return present;
+    }
+
+    /** Releases what exceeds this channel's share of the node's memory, and old summaries. */
+    void shrink(long share) {
+        int rings = views.size();
+        forEachRing(ring -> ring.shrink(share / rings));
+        summarise(Summariser::sweep);
     }
 
     void open() {
@@ -100,7 +131,8 @@ final class ChannelTail {
         loop.execute(() -> {
             closed = true;
             detachAll().forEach(Upstream::close);
-            ring.close();
+            forEachRing(TailRing::close);
+            summarise(Summariser::close);
         });
     }
 
@@ -182,7 +214,7 @@ final class ChannelTail {
     }
 
     private synchronized void promoteSuccessor() {
-        ring.interrupted();
+        forEachRing(TailRing::interrupted);
         present = successor;
         successor = null;
     }
@@ -221,7 +253,47 @@ final class ChannelTail {
     }
 
     private void wakeReaders() {
-        readers.values().forEach(TailReaders::wake);
+        views.forEach(TailView::wake);
+    }
+
+    private void forEachRing(Consumer<TailRing> action) {
+        views.forEach(view -> action.accept(view.ring()));
+    }
+
+    /** Call it after the rings have the event, because a summary waits for the messages before it. */
+    private void summarise(Consumer<Summariser> event) {
+        Summariser present = summariser;
+        if (present != null) {
+            event.accept(present);
+        }
+    }
+
+    private void start(ChannelExtent extent) {
+        forEachRing(ring -> ring.started(extent));
+        summarise(summaries -> summaries.started(extent.epoch(), extent.lastSerial()));
+    }
+
+    /** Summarised subscriptions get ephemeral messages together with a summary, which saves a write to each socket. */
+    private void append(TailBatch batch) {
+        all.ring().append(batch);
+        Growth thinned = views.size() == 1 ? Growth.NONE : views.get(1).ring().append(batch);
+        summarise(summaries -> summaries.appended(batch));
+        all.wake();
+        if (thinned == Growth.STORED) {
+            views.get(1).wake();
+        } else if (thinned == Growth.EPHEMERAL) {
+            wakeWithSummary();
+        }
+    }
+
+    /** Wakes the subscriptions when the next summary is due, even if that has nothing to report. */
+    void wakeWithSummary() {
+        summarise(Summariser::request);
+    }
+
+    private void remove(HistoryGap gap, RemovalEffect effect) {
+        forEachRing(ring -> ring.removed(gap));
+        summarise(summaries -> summaries.removed(gap, effect));
     }
 
     /** One follow. The loop opens and closes it without the monitor, because both take locks of the source. */
@@ -249,7 +321,7 @@ final class ChannelTail {
 
         @Override
         public void started(ChannelExtent extent) {
-            if (fill(this, () -> ring.started(extent))) {
+            if (fill(this, () -> start(extent))) {
                 wakeReaders();
                 loop.execute(backoff::reset);
             }
@@ -257,14 +329,12 @@ final class ChannelTail {
 
         @Override
         public void appended(TailBatch batch) {
-            if (fill(this, () -> ring.append(batch))) {
-                wakeReaders();
-            }
+            fill(this, () -> append(batch));
         }
 
         @Override
-        public void removed(HistoryGap gap) {
-            fill(this, () -> ring.removed(gap));
+        public void removed(HistoryGap gap, RemovalEffect effect) {
+            fill(this, () -> remove(gap, effect));
         }
 
         @Override

@@ -145,7 +145,7 @@ final class ChannelTails implements AutoCloseable {
         if (!closed) {
             loops.of(0).schedule(RECONSIDER_MILLIS, this::reconsider);
             long share = budget.share(tails.size());
-            tails.values().forEach(held -> held.tail.ring().shrink(share));
+            tails.values().forEach(held -> held.tail.shrink(share));
             chooseSources();
         }
     }

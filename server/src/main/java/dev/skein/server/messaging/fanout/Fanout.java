@@ -1,13 +1,17 @@
 package dev.skein.server.messaging.fanout;
 
 import com.codahale.metrics.MetricRegistry;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.Sources;
+import dev.skein.server.messaging.summary.ViewerCounts;
+import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
@@ -33,6 +37,8 @@ public final class Fanout implements AutoCloseable {
             ShardMap shards,
             Sources sources,
             ChannelReads reads,
+            FoldedReads folded,
+            ViewerCounts viewers,
             Loops loops,
             TimeSource time,
             RandomGenerator random,
@@ -43,7 +49,8 @@ public final class Fanout implements AutoCloseable {
         this.reads = reads;
 
         StartResolver starts = new StartResolver(reads, clusterId);
-        parts = new Subscription.Parts(tails, reads, starts, limits, new FanoutMetrics(registry, time));
+        parts = new Subscription.Parts(
+                tails, reads, folded, viewers, starts, limits, new FanoutMetrics(registry, time), time);
         patterns = new PatternSubscriptions(clusterId, shards, reads, parts.metrics(), time);
         registry.gauge("deliver.patternShards", () -> patterns::shardsFollowed);
         registry.gauge("deliver.ringBytes", () -> tails::ringBytes);
@@ -100,9 +107,19 @@ public final class Fanout implements AutoCloseable {
         }
         // The namespace may have been deleted before the tail was there to be told.
         endIfDeleted(tail);
-        Subscription opened = new Subscription(parts, loop, outlet, request, tail);
+        Subscription opened = new Subscription(parts, loop, outlet, supported(request, tail), tail);
         opened.start(request.getStart());
         return opened;
+    }
+
+    /** Replicas of earlier releases cannot report totals, or what a removal means. */
+    private Subscribe supported(Subscribe request, ChannelTail tail) {
+        boolean isSupported = !request.hasSummaries()
+                || (shards.featureLevel() >= FeatureLevel.CROWDS
+                        && shards.namespace(tail.located().name().namespace())
+                                .filter(NamespaceFacts::changes)
+                                .isPresent());
+        return isSupported ? request : request.toBuilder().clearSummaries().build();
     }
 
     /** Call it when the shard map has changed. Subscriptions end with their namespace, and leave moving replicas. */

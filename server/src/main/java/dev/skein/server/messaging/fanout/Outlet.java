@@ -4,6 +4,7 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
+import dev.skein.server.messaging.summary.SharedSummary;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,14 @@ public interface Outlet {
 
     /** Messages, at least one, each following on the one before. */
     void messages(Subscription subscription, long epoch, List<TailMessage> messages);
+
+    /** Only for a subscription that has asked for summaries. */
+    default void summary(Subscription subscription, SharedSummary summary) {}
+
+    /** Whether the client has the permission {@code presence} in the channel now. */
+    default boolean maySeeViewers(Subscription subscription) {
+        return false;
+    }
 
     /** Everything that was there when the subscription started has been told. */
     void caughtUp(Subscription subscription, long epoch, long serial);

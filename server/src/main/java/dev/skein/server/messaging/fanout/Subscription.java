@@ -4,11 +4,13 @@ import com.google.common.base.Utf8;
 import dev.skein.core.Backoff;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.Subscribe;
+import dev.skein.proto.client.v1.SummaryOptions;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ChannelExtent;
@@ -16,7 +18,12 @@ import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.Positions;
+import dev.skein.server.messaging.summary.SharedSummary;
+import dev.skein.server.messaging.summary.SummaryCursor;
+import dev.skein.server.messaging.summary.Thinning;
+import dev.skein.server.messaging.summary.ViewerCounts;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
@@ -37,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ring is used as soon as it covers {@code next}, the store until then. A subscription without demand waits for nothing
  * and costs nothing.
+ *
+ * <p>A summarised subscription reads a second ring, which lacks reactions and read markers and is not woken for them.
  */
 public final class Subscription {
 
@@ -55,7 +64,13 @@ public final class Subscription {
     private final ChannelName channel;
     private final ShardId shard;
     private final ChannelTail tail;
+    private final TailRing ring;
     private final TailReaders readers;
+    private final @Nullable SummaryCursor summaries;
+
+    /** Whether it leaves out reactions and read markers. */
+    private final boolean summarised;
+
     private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
 
     private Phase phase = Phase.STARTING;
@@ -97,7 +112,18 @@ public final class Subscription {
         this.channel = tail.located().name();
         this.shard = tail.located().shard();
         this.tail = tail;
-        this.readers = tail.readers(loop);
+        this.summaries = request.hasSummaries() ? cursor(parts, request.getSummaries(), tail) : null;
+        this.summarised = request.hasSummaries() && !request.getSummaries().getEveryChange();
+        TailView view = summarised ? tail.thinned() : tail.all();
+        this.ring = view.ring();
+        this.readers = view.readers(loop);
+    }
+
+    private static SummaryCursor cursor(Parts parts, SummaryOptions options, ChannelTail tail) {
+        return new SummaryCursor(
+                tail.summariser(parts.folded, parts.time),
+                options,
+                options.getCountViewers() ? parts.viewers.enter(tail.located(), tail::wakeWithSummary) : null);
     }
 
     /** Chosen by the client. */
@@ -108,6 +134,11 @@ public final class Subscription {
     /** The channel, with its namespace. */
     public String channel() {
         return channel.full();
+    }
+
+    /** Whether it leaves out reactions and read markers, so that its serials are not contiguous. */
+    public boolean isSummarised() {
+        return summarised;
     }
 
     ShardId shard() {
@@ -131,6 +162,9 @@ public final class Subscription {
             phase = Phase.CLOSED;
             lifetime.cancel(null);
             readers.forget(this);
+            if (summaries != null) {
+                summaries.close();
+            }
             parts.tails.release(tail.located(), share);
         }
     }
@@ -144,21 +178,56 @@ public final class Subscription {
         if (phase == Phase.LIVE && tail.isDeleted()) {
             end(ShardMap.deleted(channel.namespace()));
         }
-        if (phase != Phase.LIVE || reading || demand == 0 || !adopt(tail.ring().epoch())) {
+        if (phase != Phase.LIVE || reading || demand == 0 || !adopt(ring.epoch())) {
             return false;
         }
         if (slot == TailRing.NOT_COVERED) {
             slot = joinRing();
         }
-        return slot == TailRing.NOT_COVERED ? readStore(pump) : takeFromRing();
+        if (sendSummary()) {
+            return true;
+        }
+        return slot == TailRing.NOT_COVERED ? skipToEnd() || readStore(pump) : takeFromRing();
+    }
+
+    private boolean sendSummary() {
+        if (summaries == null) {
+            return false;
+        }
+        SharedSummary viewers = caughtUp ? summaries.takeViewers() : null;
+        SharedSummary summary =
+                viewers != null && outlet.maySeeViewers(this) ? viewers : summaries.take(epoch, next - 1);
+        if (summary != null) {
+            send(summary);
+        }
+        return summary != null;
+    }
+
+    private void send(SharedSummary summary) {
+        reportSkipped();
+        demand--;
+        outlet.summary(this, summary);
+    }
+
+    /** Returns whether it has skipped its backlog, as the client has asked. */
+    private boolean skipToEnd() {
+        if (summaries == null) {
+            return false;
+        }
+        long last = Math.max(caughtUpAt, ring.lastSerial());
+        boolean skips = summaries.skips(last + 1 - next);
+        if (skips) {
+            skip(next, last, GapCause.GAP_CAUSE_SKIPPED);
+        }
+        return skips;
     }
 
     private long joinRing() {
-        return next <= storeThrough ? TailRing.NOT_COVERED : tail.ring().join(next, attachSlot);
+        return next <= storeThrough ? TailRing.NOT_COVERED : ring.join(next, attachSlot);
     }
 
     void start(Start start) {
-        attachSlot = tail.ring().endSlot();
+        attachSlot = ring.endSlot();
         sinceMillis = StartResolver.sinceMillis(start);
         if (start.hasLatest() || start.getFromCase() == Start.FromCase.FROM_NOT_SET) {
             locate(start);
@@ -173,7 +242,7 @@ public final class Subscription {
         }
         if (start.hasPosition()) {
             seen = start.getPosition();
-            StartPoint known = tail.ring().after(seen);
+            StartPoint known = ring.after(seen);
             if (known != null) {
                 loop.execute(() -> resume(known));
                 return;
@@ -193,7 +262,7 @@ public final class Subscription {
     /** The ring has changed. */
     void tailChanged() {
         if (phase == Phase.STARTING && seen != null) {
-            resume(tail.ring().after(seen));
+            resume(ring.after(seen));
         } else {
             outlet.wantsToSend(this);
         }
@@ -223,9 +292,8 @@ public final class Subscription {
         next = point.nextSerial();
         caughtUpAt = point.lastSerial();
         // The last serial of a forgotten channel rises without a message, so the ring may never reach it.
-        storeThrough = tail.ring().endsBefore(next)
-                ? point.lastSerial()
-                : Math.min(tail.ring().outdatedThrough(), point.lastSerial());
+        storeThrough =
+                ring.endsBefore(next) ? point.lastSerial() : Math.min(ring.outdatedThrough(), point.lastSerial());
         if (point.ancestor() == 0) {
             outlet.started(this, epoch, next - 1, point.lastSerial());
         } else {
@@ -244,12 +312,13 @@ public final class Subscription {
 
     private boolean takeFromRing() {
         int countMax = (int) Math.min(demand, parts.limits.batchMessagesMax());
-        TailRing.Slice slice = tail.ring().take(slot, countMax, parts.limits.batchBytesMax());
+        TailRing.Slice slice = ring.take(slot, countMax, parts.limits.batchBytesMax());
         if (slice.lost()) {
             slot = TailRing.NOT_COVERED;
             return true;
         }
-        if (slice.messages().isEmpty()) {
+        boolean passesOmitted = summarised && slice.lastSerial() >= next;
+        if (slice.messages().isEmpty() && !passesOmitted) {
             readers.await(this);
             return false;
         }
@@ -258,8 +327,15 @@ public final class Subscription {
         }
         List<TailMessage> messages = withoutEarlierEphemerals(slice.messages());
         slot += slice.messages().size();
-        parts.metrics.fromRing(slice.messages());
-        deliver(messages);
+        if (!slice.messages().isEmpty()) {
+            parts.metrics.fromRing(slice.messages());
+        }
+        deliver(messages, summarised);
+        if (passesOmitted && phase == Phase.LIVE) {
+            reportSkipped();
+            next = slice.lastSerial() + 1;
+            tellCaughtUp();
+        }
         return true;
     }
 
@@ -330,7 +406,6 @@ public final class Subscription {
 
     /** The store had nothing: either the ring will, or the replica is behind, or nobody answered. */
     private void awaitOrRetry(boolean failed) {
-        TailRing ring = tail.ring();
         if (!failed && joinRing() != TailRing.NOT_COVERED) {
             outlet.wantsToSend(this);
         } else if (!failed && !ring.isStarted()) {
@@ -347,25 +422,27 @@ public final class Subscription {
         List<HistoryGap> gaps = page.gaps();
         for (TailMessage each : page.messages()) {
             while (gap < gaps.size() && gaps.get(gap).getFirstSerial() < each.serial()) {
-                deliver(run);
+                deliver(run, false);
                 run.clear();
                 skip(gaps.get(gap++));
             }
             run.add(each);
         }
-        deliver(run);
+        deliver(run, false);
         gaps.subList(gap, gaps.size()).forEach(this::skip);
         if (page.messages().isEmpty() && gaps.isEmpty() && page.extent().firstSerial() > next) {
             skip(next, page.extent().firstSerial() - 1, GapCause.GAP_CAUSE_RETENTION);
         }
     }
 
-    private void deliver(List<TailMessage> read) {
-        List<TailMessage> messages = sinceMillis == 0 ? read : skipEarly(read);
+    /** @param thinned whether they come from a ring that has left out the serials between them */
+    private void deliver(List<TailMessage> read, boolean thinned) {
+        List<TailMessage> messages = sinceMillis == 0 ? read : skipEarly(read, thinned);
         List<TailMessage> fresh = new ArrayList<>(messages.size());
         long expected = next;
         for (TailMessage each : messages) {
-            if (each.ephemeral() ? each.serial() == expected - 1 : each.serial() == expected) {
+            long after = each.ephemeral() ? each.serial() : each.serial() - 1;
+            if (thinned ? after >= expected - 1 : after == expected - 1) {
                 fresh.add(each);
                 expected = each.serial() + 1;
             } else if (!each.ephemeral() && each.serial() > expected) {
@@ -376,24 +453,35 @@ public final class Subscription {
         if (!fresh.isEmpty()) {
             reportSkipped();
             sinceMillis = 0;
-            demand -= fresh.size();
             next = expected;
-            outlet.messages(this, epoch, fresh);
-            parts.metrics.delivered(shard, fresh.size());
+            if (summarised && !thinned) {
+                fresh.removeIf(Thinning::omits);
+            }
+            send(fresh);
         }
         tellCaughtUp();
     }
 
+    private void send(List<TailMessage> messages) {
+        if (messages.isEmpty()) {
+            send(SummaryCursor.progress(epoch, next - 1));
+        } else {
+            demand -= messages.size();
+            outlet.messages(this, epoch, messages);
+            parts.metrics.delivered(shard, messages.size());
+        }
+    }
+
     /** Moves past the leading messages from before the start time, and returns the others. */
-    private List<TailMessage> skipEarly(List<TailMessage> messages) {
+    private List<TailMessage> skipEarly(List<TailMessage> messages, boolean thinned) {
         int early = 0;
         for (TailMessage each : messages) {
-            if (each.timeMillis() >= sinceMillis || each.serial() > next) {
+            if (each.timeMillis() >= sinceMillis || (each.serial() > next && !thinned)) {
                 break;
             }
-            if (!each.ephemeral() && each.serial() == next) {
-                next++;
-                skippedEarly++;
+            if (!each.ephemeral() && each.serial() >= next) {
+                skippedEarly += each.serial() + 1 - next;
+                next = each.serial() + 1;
             }
             early++;
         }
@@ -417,7 +505,7 @@ public final class Subscription {
             return;
         }
         reportSkipped();
-        if (cause == GapCause.GAP_CAUSE_RETENTION && tail.ring().wereUnused(next, last)) {
+        if (cause == GapCause.GAP_CAUSE_RETENTION && ring.wereUnused(next, last)) {
             outlet.unused(this, epoch, next, last);
         } else {
             outlet.gap(this, epoch, next, last, cause);
@@ -505,10 +593,19 @@ public final class Subscription {
      *
      * @param tails live ends of the channels
      * @param reads the store
+     * @param folded the totals of summaries
+     * @param viewers counts the subscriptions that ask for it
      * @param starts turns a start into a serial
      * @param limits of the fan-out
      * @param metrics counts
      */
     record Parts(
-            ChannelTails tails, ChannelReads reads, StartResolver starts, FanoutLimits limits, FanoutMetrics metrics) {}
+            ChannelTails tails,
+            ChannelReads reads,
+            FoldedReads folded,
+            ViewerCounts viewers,
+            StartResolver starts,
+            FanoutLimits limits,
+            FanoutMetrics metrics,
+            TimeSource time) {}
 }

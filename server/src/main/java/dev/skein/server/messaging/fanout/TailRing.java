@@ -10,6 +10,7 @@ import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing is handed out once it has expired: it leaves the ring with everything before it, and the store tells the gap. So does a
  * deleted message, and a trimmed or superseded one after its {@link RemovalGrace}.
+ *
+ * <p>For a {@link #filtered} ring, all of this holds of the messages that pass its test.
  */
 final class TailRing {
 
@@ -35,6 +38,7 @@ final class TailRing {
     private final RingBudget budget;
     private final TimeSource time;
 
+    private final Predicate<TailMessage> keeps;
     private final MessageQueue entries = new MessageQueue();
     private long firstSlot;
     private long bytes;
@@ -63,11 +67,48 @@ final class TailRing {
     /** Nothing in the ring expires before this. */
     private long soonestExpiry = Long.MAX_VALUE;
 
+    /** Of the batch that is being appended. */
+    private Growth growth = Growth.NONE;
+
+    /** What a batch has brought a ring's readers. */
+    enum Growth {
+        NONE,
+        EPHEMERAL,
+        /** Stored messages, in the ring or only in the store. */
+        STORED
+    }
+
     TailRing(int messagesMax, long bytesMax, RingBudget budget, TimeSource time) {
+        this(messagesMax, bytesMax, budget, time, every -> true);
+    }
+
+    private TailRing(int messagesMax, long bytesMax, RingBudget budget, TimeSource time, Predicate<TailMessage> keeps) {
+        this.keeps = keeps;
         this.messagesMax = messagesMax;
         this.bytesMax = bytesMax;
         this.budget = budget;
         this.time = time;
+    }
+
+    /** A ring that continues from this one's state, and holds only the messages that pass a test. */
+    synchronized TailRing filtered(Predicate<TailMessage> test) {
+        TailRing copy = new TailRing(messagesMax, bytesMax, budget, time, test);
+        copy.startFrom(this);
+        return copy;
+    }
+
+    private synchronized void startFrom(TailRing all) {
+        closed = all.closed;
+        if (all.started) {
+            restart(all.epoch, all.coveredFrom - 1);
+            for (int number = 0; number < all.entries.size(); number++) {
+                append(all.epoch, all.entries.get(number), all.entries.addedNanos(number));
+            }
+            lastSerial = all.lastSerial;
+            outdatedThrough = all.outdatedThrough;
+            repeating = all.repeating;
+            exact = all.exact;
+        }
     }
 
     /** A source follows from this extent on. */
@@ -111,10 +152,11 @@ final class TailRing {
     }
 
     /** New messages. What the ring has already is dropped; what leaves a hole empties it first. */
-    synchronized void append(TailBatch batch) {
+    synchronized Growth append(TailBatch batch) {
         if (closed) {
-            return;
+            return Growth.NONE;
         }
+        growth = Growth.NONE;
         if (differs(batch.epoch())) {
             started = false;
         }
@@ -124,6 +166,7 @@ final class TailRing {
         }
         epoch = batch.epoch();
         evict();
+        return growth;
     }
 
     /**
@@ -193,12 +236,16 @@ final class TailRing {
             }
             taken.add(each);
         }
-        return new Slice(false, epoch, taken);
+        return new Slice(false, epoch, taken, from + taken.size() == entries.size() ? lastSerial : 0);
     }
 
     /** Whether it has started, and has not reached this serial. */
     synchronized boolean endsBefore(long serial) {
         return started && lastSerial < serial;
+    }
+
+    synchronized long lastSerial() {
+        return lastSerial;
     }
 
     /** The slot after the newest entry. */
@@ -245,9 +292,12 @@ final class TailRing {
             }
             restart(batchEpoch, before);
         }
-        entries.add(each, nowNanos);
-        soonestExpiry = Math.min(soonestExpiry, each.expiresMillis());
-        add(each.encoded().size());
+        if (keeps.test(each)) {
+            growth = each.ephemeral() && growth != Growth.STORED ? Growth.EPHEMERAL : Growth.STORED;
+            entries.add(each, nowNanos);
+            soonestExpiry = Math.min(soonestExpiry, each.expiresMillis());
+            add(each.encoded().size());
+        }
         lastSerial = each.serial();
         newestMillis = each.timeMillis();
     }
@@ -277,6 +327,7 @@ final class TailRing {
     private void restart(long newEpoch, long serial) {
         drop(entries.size());
         firstSlot++;
+        growth = Growth.STORED;
         started = true;
         epoch = newEpoch;
         outdatedThrough = 0;
@@ -355,9 +406,10 @@ final class TailRing {
      * @param lost the wanted slot has left the ring
      * @param epoch of the messages
      * @param messages in order; empty at the end of the ring
+     * @param lastSerial the ring's, if the slice reaches its end; otherwise 0
      */
-    record Slice(boolean lost, long epoch, List<TailMessage> messages) {
+    record Slice(boolean lost, long epoch, List<TailMessage> messages, long lastSerial) {
 
-        static final Slice LOST = new Slice(true, 0, List.of());
+        static final Slice LOST = new Slice(true, 0, List.of(), 0);
     }
 }

@@ -9,6 +9,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.FollowBatch;
 import dev.skein.proto.node.v1.FollowEvent;
 import dev.skein.proto.node.v1.FollowRequest;
+import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardReplica.Following;
@@ -273,8 +274,8 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
         }
 
         @Override
-        public void removed(HistoryGap gap) {
-            FollowEvent.Builder event = FollowEvent.newBuilder().setFollowId(id);
+        public void removed(HistoryGap gap, RemovalEffect effect) {
+            FollowEvent.Builder event = FollowEvent.newBuilder().setFollowId(id).setEffect(effect);
             boolean trimmed = gap.getCause() == GapCause.GAP_CAUSE_RETENTION;
             forward(this, (trimmed ? event.setTrimmed(gap) : event.setRemoved(gap)).build());
         }

@@ -13,6 +13,8 @@ import dev.skein.proto.node.v1.ChangePresenceRequest;
 import dev.skein.proto.node.v1.ChangePresenceResponse;
 import dev.skein.proto.node.v1.ChannelHeadRequest;
 import dev.skein.proto.node.v1.ChannelHeadResponse;
+import dev.skein.proto.node.v1.CountViewersRequest;
+import dev.skein.proto.node.v1.CountViewersResponse;
 import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
 import dev.skein.proto.node.v1.EmulateRequest;
@@ -51,6 +53,7 @@ import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.ShardPoll;
 import dev.skein.server.messaging.source.UnreadSteps;
+import dev.skein.server.messaging.summary.ViewerTotals;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
@@ -74,6 +77,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final Replication replication;
     private final ShardMap shards;
     private final PublisherCounts counts;
+    private final ViewerTotals viewers;
     private final ReaderPool readers;
     private final Loops loops;
     private final Optional<? extends GatewayCalls> edge;
@@ -84,12 +88,14 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             Replication replication,
             ShardMap shards,
             PublisherCounts counts,
+            ViewerTotals viewers,
             ReaderPool readers,
             Loops loops,
             Optional<? extends GatewayCalls> edge) {
         this.replication = replication;
         this.shards = shards;
         this.counts = counts;
+        this.viewers = viewers;
         this.readers = readers;
         this.loops = loops;
         this.edge = edge;
@@ -152,6 +158,12 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                                 .build()),
                 error -> ReadUnreadResponse.newBuilder().setError(error).build(),
                 out);
+    }
+
+    @Override
+    public void countViewers(CountViewersRequest request, StreamObserver<CountViewersResponse> out) {
+        out.onNext(viewers.report(request));
+        out.onCompleted();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.presence;
 
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.replication.presence.ShardPresence;
@@ -8,11 +9,13 @@ import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ public final class MemberFeeds {
 
     private static final long RETRY_MILLIS = 300;
 
+    /** Joins and leaves per second for a thinned listener. */
+    private static final int THINNED_MAX = 10;
+
     /** Hears who comes and goes. */
     @FunctionalInterface
     public interface Listener {
@@ -32,15 +38,22 @@ public final class MemberFeeds {
 
         /** From now on everything is told. Comes before the first change, and again each time that something was missed. */
         default void begins() {}
+
+        /** Whether it wants only a few events per second, however many there are. The result must not change. */
+        default boolean isThinned() {
+            return false;
+        }
     }
 
     private final Sources sources;
     private final Loops loops;
+    private final TimeSource time;
 
     /** By loop, so that only that loop touches it. */
     private final Map<Loop, Map<String, Feed>> feeds = new HashMap<>();
 
-    MemberFeeds(Sources sources, Loops loops) {
+    MemberFeeds(Sources sources, Loops loops, TimeSource time) {
+        this.time = time;
         this.sources = sources;
         this.loops = loops;
         loops.all().forEach(loop -> feeds.put(loop, new HashMap<>()));
@@ -105,7 +118,13 @@ public final class MemberFeeds {
         private final ShardId shard;
         private final String channel;
         private final Loop home;
-        private final List<Watcher> watchers = new ArrayList<>();
+        private final Set<Watcher> watchers = new LinkedHashSet<>();
+
+        /** Those of them that get every event. */
+        private final Set<Watcher> unthinned = new LinkedHashSet<>();
+
+        private long second;
+        private int eventsInSecond;
         private ChannelSource.@Nullable Follow upstream;
         private int attempt;
         private boolean stands;
@@ -119,6 +138,9 @@ public final class MemberFeeds {
 
         void add(Watcher watcher) {
             watchers.add(watcher);
+            if (!watcher.listener.isThinned()) {
+                unthinned.add(watcher);
+            }
             if (watchers.size() == 1) {
                 connect();
             } else if (stands) {
@@ -129,6 +151,7 @@ public final class MemberFeeds {
         /** Whether nobody is left. */
         boolean remove(Watcher watcher) {
             watchers.remove(watcher);
+            unthinned.remove(watcher);
             ended = watchers.isEmpty();
             if (ended && upstream != null) {
                 upstream.close();
@@ -188,9 +211,24 @@ public final class MemberFeeds {
                 stands = true;
                 watchers.forEach(Watcher::begins);
             }
-            if (!events.isEmpty()) {
-                watchers.forEach(watcher -> watcher.changed(events));
+            List<PresenceEvent> few = thinned(events);
+            if (!few.isEmpty()) {
+                watchers.forEach(watcher -> watcher.changed(watcher.listener.isThinned() ? few : events));
+            } else if (!events.isEmpty()) {
+                unthinned.forEach(watcher -> watcher.changed(events));
             }
+        }
+
+        private List<PresenceEvent> thinned(List<PresenceEvent> events) {
+            long now = TimeUnit.NANOSECONDS.toSeconds(time.nanoTime());
+            eventsInSecond = now == second ? eventsInSecond : 0;
+            second = now;
+            List<PresenceEvent> few = events.stream()
+                    .filter(event -> event.kind() != PresenceEvent.Kind.UPDATED)
+                    .limit(THINNED_MAX - eventsInSecond)
+                    .toList();
+            eventsInSecond += few.size();
+            return few;
         }
     }
 }

@@ -63,7 +63,7 @@ public final class PresenceDesk implements AutoCloseable {
             TimeSource time) {
         this.proposals = proposals;
         this.reads = reads;
-        this.feeds = new MemberFeeds(sources, loops);
+        this.feeds = new MemberFeeds(sources, loops, time);
         this.shards = shards;
         this.loops = loops;
         this.time = time;

@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,6 +101,27 @@ public final class FoldedReads {
                                     .build())
                     .thenApply(page -> page.toBuilder().setJson(json).build());
         });
+    }
+
+    /**
+     * The outlines of some messages, for the node itself. Needs feature level 8.
+     *
+     * @param serials ascending
+     * @param includes the nearest replica responds if it has this serial; empty: only once the leader has confirmed it
+     */
+    public CompletableFuture<FoldedHistoryResponse> outlines(
+            ShardMap.Located channel, List<Long> serials, OptionalLong includes) {
+        FoldedHistoryRequest.Builder page = FoldedHistoryRequest.newBuilder()
+                .setChannel(channel.name().full())
+                .setOutline(true)
+                .setLocal(includes.isPresent());
+        return readPage(
+                        channel.shard(),
+                        ReadFoldedRequest.newBuilder().setPage(page).addAllSerials(serials))
+                .thenCompose(
+                        read -> includes.isPresent() && isBehind(read.getPage().getPosition(), includes.getAsLong())
+                                ? outlines(channel, serials, OptionalLong.empty())
+                                : CompletableFuture.completedFuture(read.getPage()));
     }
 
     private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {

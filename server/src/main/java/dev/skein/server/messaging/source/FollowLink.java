@@ -127,8 +127,8 @@ final class FollowLink {
         switch (event.getEventCase()) {
             case FOLLOWING -> entry.listener.started(extent(event.getFollowing()));
             case BATCH -> appended(entry, event.getBatch());
-            case REMOVED -> entry.listener.removed(event.getRemoved());
-            case TRIMMED -> entry.listener.removed(event.getTrimmed());
+            case REMOVED -> entry.listener.removed(event.getRemoved(), event.getEffect());
+            case TRIMMED -> entry.listener.removed(event.getTrimmed(), event.getEffect());
             case ENDED -> entry.listener.lost();
             case EVENT_NOT_SET -> {}
         }

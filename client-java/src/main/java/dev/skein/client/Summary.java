@@ -1,0 +1,50 @@
+package dev.skein.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What has happened in a channel besides its messages, edits, appends and deletions.
+ *
+ * @param position the subscription's; every message up to here has been delivered
+ * @param outdated totals, own changes or removals may have been missed, so read the messages that you hold again. Every
+ *     subscription gets this once it has caught up, also after a reconnect
+ * @param removed messages that are gone without a {@link Change#delete}
+ * @param totals of the reactions that have changed
+ * @param totalsSerial the totals reflect the changes up to here. Ignore them for a page that is not older
+ * @param own the user's reactions and last read marker, from any device, in order
+ * @param viewers if their count has changed: the subscriptions with {@link SummaryOptions#countViewers}, on all nodes
+ */
+public record Summary(
+        Position position,
+        boolean outdated,
+        List<Gap> removed,
+        List<Totals> totals,
+        long totalsSerial,
+        List<OwnChange> own,
+        OptionalLong viewers) {
+
+    /**
+     * The present state of one message.
+     *
+     * @param reactions how many users have each reaction that has changed; 0: none
+     * @param expiresIn empty without a time to live
+     */
+    public record Totals(long serial, Map<String, Long> reactions, Optional<Duration> expiresIn) {
+        public Totals {
+            reactions = Map.copyOf(reactions);
+        }
+    }
+
+    /** A reaction or a read marker, and its serial. */
+    public record OwnChange(long serial, Change change) {}
+
+    public Summary {
+        removed = List.copyOf(removed);
+        totals = List.copyOf(totals);
+        own = List.copyOf(own);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.skein.server.messaging.summary;
+
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.OwnChange;
+import dev.skein.wire.ChangeKinds;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The removals and the users' own changes since the last summary. Beyond a limit it stops collecting, and the affected
+ * viewers are told to read their messages again. Guarded by the {@link Summariser} until a {@link Round} takes it.
+ */
+final class PendingChanges {
+    static final int REMOVED_MAX = 64;
+    static final int OWN_MAX = 16;
+    private static final int USERS_MAX = 65_536;
+
+    final List<HistoryGap> removed = new ArrayList<>(0);
+    final Map<String, List<OwnChange>> own = new HashMap<>();
+    final Set<String> outdatedUsers = new HashSet<>();
+    boolean outdated;
+
+    boolean isEmpty() {
+        return !outdated && removed.isEmpty() && own.isEmpty();
+    }
+
+    /** Each trim covers the earlier ones. */
+    void add(HistoryGap gap) {
+        if (gap.getCause() == GapCause.GAP_CAUSE_RETENTION) {
+            removed.removeIf(earlier -> earlier.getLastSerial() <= gap.getLastSerial());
+        }
+        if (removed.size() < REMOVED_MAX) {
+            removed.add(gap);
+        } else {
+            outdated = true;
+        }
+    }
+
+    void add(String user, long serial, Change change) {
+        if (own.size() >= USERS_MAX) {
+            outdated = true;
+            return;
+        }
+        List<OwnChange> changes = own.computeIfAbsent(user, first -> new ArrayList<>(1));
+        changes.removeIf(earlier -> replaces(change, earlier.getChange()));
+        if (changes.size() < OWN_MAX) {
+            changes.add(
+                    OwnChange.newBuilder().setSerial(serial).setChange(change).build());
+        } else {
+            outdatedUsers.add(user);
+        }
+    }
+
+    private static boolean replaces(Change later, Change earlier) {
+        return ChangeKinds.isMarker(later)
+                ? ChangeKinds.isMarker(earlier)
+                : later.getTarget() == earlier.getTarget()
+                        && later.getReaction().equals(earlier.getReaction());
+    }
+}
