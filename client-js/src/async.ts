@@ -23,6 +23,11 @@ export class Timer {
     this.#handle = setTimeout(action, Math.max(0, delayMs));
   }
 
+  /** In Node.js, the pending action does not keep the process alive. */
+  unref(): void {
+    (this.#handle as { unref?: () => void } | undefined)?.unref?.();
+  }
+
   clear(): void {
     clearTimeout(this.#handle);
   }

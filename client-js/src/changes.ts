@@ -38,6 +38,8 @@ export interface FoldedMessage<T = unknown> extends Message<T> {
   keptTags?: Record<string, string>;
   /** Sorted by name. */
   reactions: Reaction[];
+  /** In a page: what was left of its time to live, if it has one. */
+  expiresInMs?: number;
 }
 
 export interface FoldedPage<T = unknown> extends Page<T> {
@@ -62,6 +64,7 @@ interface WireFolded extends WireMessage {
   edited?: number;
   editor?: string;
   kept_tags?: Record<string, string>;
+  expires_in_ms?: number;
   appends?: { data?: unknown }[];
   reactions?: { reaction: string; count: number; own?: boolean }[];
 }
@@ -103,6 +106,7 @@ export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
     version: message.version,
     edited: message.edited ? new Date(message.edited) : undefined,
     ...(message.version !== message.offset && { editor: message.editor, keptTags: message.kept_tags ?? {} }),
+    ...(message.expires_in_ms !== undefined && { expiresInMs: message.expires_in_ms }),
     reactions: (message.reactions ?? []).map(({ reaction, count, own = false }) => ({ reaction, count, own })),
   }));
   return { messages, position: toPosition(wire), before: wire.before, read: wire.read ?? 0 };

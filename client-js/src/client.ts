@@ -86,7 +86,10 @@ export class Skein {
 
   /** Reads a channel's newest messages with their changes applied, and keeps them up to date. */
   openRoom<T = unknown>(channel: string, options: RoomOptions<T>): Promise<Room<T>> {
-    return Room.open(this, channel, options);
+    return Room.open(this, channel, options, {
+      page: (page) => this.foldedHistory(channel, page),
+      outline: (page) => this.#page('skein.folded_history', channel, page, { outline: true }),
+    });
   }
 
   /** Tells the present subscribers, for example that the user is typing. Resolves to false if it may be lost. */
@@ -213,8 +216,8 @@ export class Skein {
     return Math.max(this.#feeds.get(channel)?.position?.serial ?? 0, this.#outbox.lastSerial(channel));
   }
 
-  #page<T>(method: string, channel: string, { limit, before, consistent }: HistoryOptions): Promise<T> {
-    const request = { channel, limit, before, includes: this.#knownSerial(channel), local: !consistent };
+  #page<T>(method: string, channel: string, { limit, before, consistent }: HistoryOptions, more?: object): Promise<T> {
+    const request = { channel, limit, before, includes: this.#knownSerial(channel), local: !consistent, ...more };
     return this.#read([channel], (connection) => connection.call<T>(method, request));
   }
 

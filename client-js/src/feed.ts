@@ -5,8 +5,9 @@ import { backoffMs, sleep, Timer } from './async.js';
 import type { Connection } from './connection.js';
 import { ErrorCode, notify, SkeinError } from './errors.js';
 import { type Position, toMessage, toPosition } from './messages.js';
-import { onAccepted } from './sdk.js';
+import { extendSubscribe, onAccepted } from './sdk.js';
 import { type SubscribeOptions, Subscriber, toMember } from './subscription.js';
+import { combine, type Summary, type SummaryRequest } from './summary.js';
 import type { TokenSource } from './token.js';
 
 const SUBSCRIBERS_MAX = 1_024;
@@ -38,6 +39,11 @@ export class Feed {
   #starts = 0;
   #refusals = 0;
   #hasMembers = false;
+  /** What the present subscribe has asked for. */
+  #asked?: { summaries?: SummaryRequest };
+  /** Whether the gateway has sent a summary since then. */
+  #hasSummaries = false;
+  #viewers?: number;
   /** Until when the gateway's present admission certainly holds. */
   #admittedUntilMs = 0;
   /** The channel's last serial when the feed resumed. A subscriber without a position wants only later messages. */
@@ -159,11 +165,23 @@ export class Feed {
     const start = this.live ? this.position : undefined;
     if (subscriber === this.#tokenOwner) {
       this.#restart();
-    } else if (needsMore || (start && !subscriber.canFollow(start))) {
+    } else if (needsMore || this.#needsOtherSummaries() || (start && !subscriber.canFollow(start))) {
       this.#restartWithNewToken();
     } else if (start) {
       subscriber.follow(start, this.#backlogEnd);
+      subscriber.summarise({ outdated: this.#hasSummaries, viewers: this.#viewers });
     }
+  }
+
+  get #summaries(): SummaryRequest | undefined {
+    return combine(this.#subscribers.map(({ options }) => options.summaries));
+  }
+
+  /** Summaries that nobody wants any more cost too little to subscribe again. */
+  #needsOtherSummaries(): boolean {
+    const [asked, wanted] = [this.#asked?.summaries, this.#summaries];
+    const isPlain = !asked || (asked.every_change && asked.behind_max === 0 && !asked.count_viewers);
+    return this.#asked !== undefined && (wanted ? JSON.stringify(asked) !== JSON.stringify(wanted) : !isPlain);
   }
 
   #remove(leaving: Subscriber): void {
@@ -178,7 +196,7 @@ export class Feed {
     this.#subscribers = this.#subscribers.filter((each) => each !== leaving);
     if (this.closed) {
       this.#empty();
-    } else if (hadToken || this.#replaysForNobody()) {
+    } else if (hadToken || this.#replaysForNobody() || this.#needsOtherSummaries()) {
       this.#restartWithNewToken();
     }
   }
@@ -209,8 +227,8 @@ export class Feed {
   #stop(): void {
     this.#retry.clear();
     this.#detach?.();
-    this.#detach = undefined;
-    this.live = this.#resumes = false;
+    this.#detach = this.#asked = this.#viewers = undefined;
+    this.live = this.#resumes = this.#hasSummaries = false;
     this.#starts++;
   }
 
@@ -246,6 +264,8 @@ export class Feed {
       minResubscribeDelay: 100,
       maxResubscribeDelay: RESUBSCRIBE_MS_MAX,
     });
+    this.#asked = { summaries: this.#summaries };
+    extendSubscribe(source, { skein_summaries: this.#asked.summaries });
     this.position = since;
     this.#listen(source, connection);
     source.on('unsubscribed', (result) => this.#unsubscribed(result, !this.live && tokens?.token === kept));
@@ -282,12 +302,24 @@ export class Feed {
     source.on('join', ({ info }) => this.#subscribers.forEach((each) => notify(each.options.onJoin, toMember(info))));
     source.on('leave', ({ info }) => this.#subscribers.forEach((each) => notify(each.options.onLeave, toMember(info))));
     source.on('publication', (publication) => {
+      const { skein_summary: summary } = publication as { skein_summary?: Summary };
+      if (summary) {
+        this.#summarised(summary);
+        return;
+      }
       const message = toMessage(publication);
       if (this.position && !message.ephemeral) {
         this.position = { epoch: this.position.epoch, serial: message.serial };
       }
       this.#subscribers.forEach((subscriber) => subscriber.deliver(message));
     });
+  }
+
+  #summarised(summary: Summary): void {
+    this.#hasSummaries = true;
+    this.#viewers = summary.viewers ?? this.#viewers;
+    this.position &&= { epoch: this.position.epoch, serial: Math.max(this.position.serial, summary.offset ?? 0) };
+    this.#subscribers.forEach((subscriber) => subscriber.summarise(summary));
   }
 
   /** The gateway has judged one position. Subscribers at others may have joined since the request, or be ahead. */

@@ -1,10 +1,17 @@
-import { Deferred, Semaphore } from './async.js';
-import type { Change, FoldedMessage, FoldedPage } from './changes.js';
+import { backoffMs, Deferred, sleep, Timer } from './async.js';
+import type { Change, FoldedMessage } from './changes.js';
 import type { Skein } from './client.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import type { Message, Position, Receipt } from './messages.js';
+import { RoomLoader, type RoomReads } from './room-loader.js';
 import type { SubscribeOptions, Subscription } from './subscription.js';
-import { Transcript } from './transcript.js';
+import type { Summary, SummaryOptions } from './summary.js';
+import type { Transcript } from './transcript.js';
+
+const BEHIND_MAX_DEFAULT = 1_000;
+const RETRY_MS_MAX = 5_000;
+/** `setTimeout` fires at once beyond about 25 days. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onError' | 'onJoin' | 'onLeave'> {
   /** The signed-in user, to recognise their reactions and read marker from any device. */
@@ -17,25 +24,37 @@ export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onErro
   signal?: AbortSignal;
   /** The messages or the read marker have changed. Not called for the first page. */
   onUpdate?: (room: Room<T>) => void;
-  /** Gets every live message as it is, including changes, other users' read markers and ephemeral messages. */
+  /** Gets the live messages as they are, including changes and ephemeral messages. See `everyChange`. */
   onMessage?: (message: Message<T>) => void;
+  /**
+   * Receives every reaction, read marker, ephemeral message, join and leave, which suits only small rooms. Otherwise
+   * the gateway sends totals, and thins the rest. By default true if `onMessage`, `onJoin` or `onLeave` is set.
+   */
+  everyChange?: boolean;
+  /**
+   * Further behind than this many serials, the room may jump to the newest page. By default 1,000, and with
+   * `everyChange` 0, which means never.
+   */
+  behindMax?: number;
+  /** Gets the number of clients that have this room open with this option. Needs the permission `presence`. */
+  onViewers?: (count: number) => void;
 }
 
 export type EditOptions = Pick<Change, 'expectedVersion' | 'moderator'>;
 
 /** A channel's messages in their present state: a page of folded history, kept up to date by a subscription. */
 export class Room<T = unknown> {
-  #transcript?: Transcript<T>;
   #subscription?: Subscription;
-  #epoch?: string;
   #closed = false;
-  /** What has arrived since a page was requested, which the page may or may not reflect. */
-  #arrived?: Message<T>[];
   /** The subscription has skipped messages, so the transcript waits for a new page. */
   #resets = 0;
-  /** By how many messages `loadOlder` has widened the window. */
-  #older = 0;
-  readonly #loads = new Semaphore(1);
+  #outdated = false;
+  #refreshing = false;
+  /** What the application has seen. Undefined while the room is opening. */
+  #shown?: { transcript?: Transcript<T>; revision?: number };
+  #expiryAtMs = Infinity;
+  readonly #expiry = new Timer();
+  readonly #loader: RoomLoader<T>;
   readonly #closing = new Deferred<never>();
   readonly #abort = () => this.close();
 
@@ -43,20 +62,25 @@ export class Room<T = unknown> {
     private readonly skein: Skein,
     readonly channel: string,
     private readonly options: RoomOptions<T>,
-  ) {}
+    reads: RoomReads<T>,
+  ) {
+    this.#loader = new RoomLoader(reads, options);
+  }
 
   /** See {@link Skein.openRoom}. */
-  static async open<T>(skein: Skein, channel: string, options: RoomOptions<T>): Promise<Room<T>> {
+  static async open<T>(skein: Skein, channel: string, options: RoomOptions<T>, reads: RoomReads<T>): Promise<Room<T>> {
     check(typeof options.user === 'string', 'user', options.user, 'the name of the signed-in user');
-    const { messagesMax = 1, signal } = options;
+    const { messagesMax = 1, behindMax = 0, signal } = options;
     check(Number.isSafeInteger(messagesMax) && messagesMax > 0, 'messagesMax', messagesMax, '1 or more');
-    const room = new Room(skein, channel, options);
+    check(Number.isSafeInteger(behindMax) && behindMax >= 0, 'behindMax', behindMax, '0 or more');
+    const room = new Room(skein, channel, options, reads);
     signal?.addEventListener('abort', room.#abort);
     try {
       if (signal?.aborted) {
         throw closedError();
       }
       await Promise.race([room.#open(), room.#closing.promise]);
+      room.#updated({ opened: true });
       return room;
     } catch (failure) {
       room.close();
@@ -66,26 +90,22 @@ export class Room<T = unknown> {
 
   /** Oldest first. The array and a changed message are replaced, never modified. */
   get messages(): readonly FoldedMessage<T>[] {
-    return this.#transcript?.messages ?? [];
+    return this.#loader.transcript?.messages ?? [];
   }
 
   /** The serial through which the user has read, on any device. */
   get read(): number {
-    return this.#transcript?.read ?? 0;
+    return this.#loader.transcript?.read ?? 0;
   }
 
   get hasOlder(): boolean {
-    return this.#transcript?.before !== undefined;
+    return this.#loader.transcript?.before !== undefined;
   }
 
   /** Adds the page before the oldest message, if there is one. */
-  loadOlder(): Promise<void> {
-    return this.#loads.run(async () => {
-      if (this.hasOlder) {
-        await this.#load(this.#transcript?.before);
-        this.#updated();
-      }
-    });
+  async loadOlder(): Promise<void> {
+    await this.#loader.loadOlder(this.#resets > 0);
+    this.#updated();
   }
 
   send(data: T): Promise<Receipt> {
@@ -112,7 +132,7 @@ export class Room<T = unknown> {
     return this.#change({ kind: 'unreact', target, reaction });
   }
 
-  /** Marks a message and all before it as read; by default the last. Every subscriber gets the marker. */
+  /** Marks a message and all before it as read; by default the last. */
   async markRead(target = this.messages.at(-1)?.serial ?? 0): Promise<void> {
     if (target > this.read) {
       await this.#change({ kind: 'read', target });
@@ -121,6 +141,7 @@ export class Room<T = unknown> {
 
   close(): void {
     this.#closed = true;
+    this.#expiry.clear();
     this.#closing.reject(closedError());
     this.options.signal?.removeEventListener('abort', this.#abort);
     this.#subscription?.close();
@@ -130,7 +151,7 @@ export class Room<T = unknown> {
   async #open(): Promise<void> {
     if (!this.options.token) {
       try {
-        this.#subscribe((await this.#load()).position);
+        this.#subscribe((await this.#loader.loadNewest(false)).position);
         return;
       } catch (failure) {
         if (toError(failure).code !== ErrorCode.permissionDenied) {
@@ -139,87 +160,123 @@ export class Room<T = unknown> {
       }
     }
     await this.#subscribe().started;
-    await this.#loads.run(() => this.#load());
+    await this.#loader.loadNewest(false);
   }
 
   #subscribe(after?: Position): Subscription {
     if (this.#closed) {
       throw closedError();
     }
-    const { token, onError, onJoin, onLeave } = this.options;
-    return (this.#subscription = this.skein.subscribe<T>(this.channel, {
+    const { token, onError, onJoin, onLeave, onMessage, onViewers } = this.options;
+    const { everyChange = Boolean(onMessage ?? onJoin ?? onLeave) } = this.options;
+    const { behindMax = everyChange ? 0 : BEHIND_MAX_DEFAULT } = this.options;
+    const options: SummaryOptions<T> = {
       after, token, onError, onJoin, onLeave,
+      summaries: { every_change: everyChange, behind_max: behindMax, count_viewers: onViewers !== undefined },
       onMessage: (message) => this.#received(message),
+      onSummary: (summary) => this.#summarised(summary),
       onReset: () => void this.#reload(),
-    }));
-  }
-
-  async #load(before?: number): Promise<FoldedPage<T>> {
-    const { limit, user } = this.options;
-    const arrived: Message<T>[] = (this.#arrived = []);
-    try {
-      const page = await this.skein.foldedHistory<T>(this.channel, { limit, before, consistent: this.#resets > 0 });
-      if (before === undefined) {
-        this.#transcript = new Transcript(user, page);
-        this.#epoch = page.position.epoch;
-        this.#older = 0;
-      } else {
-        this.#transcript?.prepend(page);
-        this.#older += page.messages.length;
-      }
-      arrived.forEach((message) => this.#transcript?.apply(message));
-      return page;
-    } finally {
-      this.#arrived = undefined;
-      this.#trim();
-    }
-  }
-
-  /** Not while a page is loading, which must border on the oldest message. */
-  #trim(): void {
-    if (!this.#arrived) {
-      this.#transcript?.trim((this.options.messagesMax ?? Infinity) + this.#older);
-    }
+    };
+    return (this.#subscription = this.skein.subscribe(this.channel, options));
   }
 
   async #reload(): Promise<void> {
     this.#resets++;
-    while (!this.#closed) {
-      try {
-        await this.#loads.run(() => this.#load());
-        this.#resets--;
+    const error = await this.#retry(() => this.#loader.loadNewest(true));
+    if (error) {
+      this.close();
+      notify(error.code === ErrorCode.closed ? undefined : this.options.onError, error);
+    }
+    this.#resets--;
+    this.#updated();
+  }
+
+  /** One at a time. If the user may no longer read history, the room goes on with what the subscription brings. */
+  async #refresh(): Promise<void> {
+    this.#outdated = true;
+    if (!this.#refreshing) {
+      this.#refreshing = true;
+      const isCurrent = (epoch?: string) => epoch === this.#subscription?.position?.epoch;
+      while (this.#outdated && !this.#closed) {
+        this.#outdated = false;
+        await this.#retry(() => this.#loader.refresh(isCurrent));
         this.#updated();
-        return;
+      }
+      this.#refreshing = false;
+    }
+  }
+
+  /** Returns an error that a retry cannot fix. */
+  async #retry(load: () => Promise<unknown>): Promise<SkeinError | undefined> {
+    for (let failures = 0; !this.#closed; failures++) {
+      try {
+        await load();
+        break;
       } catch (failure) {
-        const error = toError(failure);
-        if (!error.temporary) {
-          this.close();
-          notify(error.code === ErrorCode.closed ? undefined : this.options.onError, error);
+        if (!toError(failure).temporary) {
+          return toError(failure);
         }
       }
+      await sleep(backoffMs(failures, RETRY_MS_MAX));
     }
+    return undefined;
   }
 
   #received(message: Message<T>): void {
     if (!message.ephemeral) {
-      this.#arrived?.push(message);
-      const changed = this.#transcript?.apply(message);
-      this.#trim();
-      if (changed && this.#resets === 0) {
-        this.#updated();
-      }
+      this.#update((transcript) => transcript.apply(message));
     }
     notify(this.options.onMessage, message);
   }
 
-  #updated(): void {
-    notify(this.#closed ? undefined : this.options.onUpdate, this);
+  #summarised(summary: Summary): void {
+    this.#update((transcript) => transcript.applySummary(summary));
+    if (summary.viewers) {
+      notify(this.options.onViewers, summary.viewers);
+    }
+    if (summary.outdated) {
+      void this.#refresh();
+    }
+  }
+
+  #update(update: (transcript: Transcript<T>) => void): void {
+    this.#loader.update(update);
+    this.#updated();
+  }
+
+  #updated({ opened = false } = {}): void {
+    const { transcript } = this.#loader;
+    const shown = this.#shown;
+    if (this.#closed || this.#resets > 0 || !(shown ?? opened)) {
+      return;
+    }
+    this.#scheduleExpiry(transcript?.soonestExpiry ?? Infinity);
+    if (shown?.transcript !== transcript || shown?.revision !== transcript?.revision) {
+      this.#shown = { transcript, revision: transcript?.revision };
+      notify(shown && this.options.onUpdate, this);
+    }
+  }
+
+  #scheduleExpiry(atMs: number): void {
+    if (atMs < this.#expiryAtMs) {
+      this.#expiryAtMs = atMs;
+      this.#expiry.set(Math.min(atMs - performance.now(), TIMER_MS_MAX), () => {
+        this.#expiryAtMs = Infinity;
+        this.#update((transcript) => transcript.expire());
+      });
+      this.#expiry.unref();
+    }
   }
 
   /** A subscription that resumes in a new epoch has proved that its messages are part of it. */
-  #change(change: Change, data?: T): Promise<Receipt> {
-    const epoch = (this.#resets === 0 ? this.#subscription?.position?.epoch : undefined) ?? this.#epoch;
-    return this.skein.change(this.channel, { ...change, epoch }, data);
+  async #change(change: Change, data?: T): Promise<Receipt> {
+    const epoch = (this.#resets === 0 ? this.#subscription?.position?.epoch : undefined) ?? this.#loader.epoch;
+    const receipt = await this.skein.change(this.channel, { ...change, epoch }, data);
+    if (receipt.epoch === epoch) {
+      // The user sees their own reaction without waiting for the next summary.
+      this.#update((transcript) => transcript.applyOwn({ ...change, offset: receipt.serial }));
+    }
+    return receipt;
   }
 }
 

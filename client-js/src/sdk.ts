@@ -83,6 +83,13 @@ export function expireCalls(client: Centrifuge, beforeMs: number): void {
   }
 }
 
+/** Adds fields to each subscribe command of a subscription. */
+export function extendSubscribe(source: Subscription, fields: object): void {
+  const subscription = source as unknown as { _buildSubscribeCommand: (token: string) => { subscribe: object } };
+  const build = subscription._buildSubscribeCommand.bind(subscription);
+  subscription._buildSubscribeCommand = (token) => ({ subscribe: { ...build(token).subscribe, ...fields } });
+}
+
 /** Reports that the gateway has accepted a subscription, at its start and at each renewal. */
 export function onAccepted(source: Subscription, listener: (result: Acceptance) => void): void {
   const subscription = source as unknown as SubscriptionInternals;

@@ -2,6 +2,7 @@ import type { ClientInfo } from 'centrifuge';
 import { Deferred } from './async.js';
 import { ErrorCode, notify, SkeinError } from './errors.js';
 import type { Author, Message, Position } from './messages.js';
+import type { Summary, SummaryOptions } from './summary.js';
 import { TokenSource } from './token.js';
 
 export interface SubscribeOptions<T = unknown> {
@@ -48,7 +49,7 @@ export class Subscriber implements Subscription {
   #closed = false;
 
   constructor(
-    readonly options: SubscribeOptions,
+    readonly options: SummaryOptions,
     readonly order: number,
     private readonly leave: (subscriber: Subscriber) => void,
   ) {
@@ -97,6 +98,14 @@ export class Subscriber implements Subscription {
     if (position && this.#hasStarted && !this.#closed && (message.ephemeral || message.serial > position.serial)) {
       this.position = message.ephemeral ? position : { epoch: position.epoch, serial: message.serial };
       notify(this.options.onMessage, message);
+    }
+  }
+
+  summarise(summary: Summary): void {
+    const { position } = this;
+    if (position && this.#hasStarted && !this.#closed) {
+      this.position = { epoch: position.epoch, serial: Math.max(position.serial, summary.offset ?? 0) };
+      notify(this.options.onSummary, summary);
     }
   }
 

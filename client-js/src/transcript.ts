@@ -1,13 +1,19 @@
 import type { FoldedMessage, FoldedPage, Reaction } from './changes.js';
 import type { Message } from './messages.js';
+import { Reactions } from './reactions.js';
+import type { Outline, OutlinePage, OwnChange, Summary } from './summary.js';
 
 interface Row<T> {
   message: FoldedMessage<T>;
-  /** The message reflects the changes up to this serial. Pages are read at different positions. */
+  /** Its text reflects the changes up to this serial. Pages are read at different positions. */
   through: number;
+  /** The position of the page or outline that its reactions began with. */
+  reacted: number;
+  /** Absent until one has changed since then. */
+  reactions?: Reactions;
 }
 
-/** Folds a channel's live messages into its pages. Applying a message again has no effect. */
+/** Folds a channel's live messages and summaries into its pages. Applying one again has no effect. */
 export class Transcript<T> {
   /** The user's read marker. */
   read = 0;
@@ -17,6 +23,10 @@ export class Transcript<T> {
   end: number;
   #rows = new Map<number, Row<T>>();
   #list?: FoldedMessage<T>[];
+  /** When the messages with a time to live expire, by `performance.now()`. */
+  readonly #expiries = new Map<number, number>();
+  #soonestExpiry = Infinity;
+  #revision = 0;
 
   constructor(private readonly user: string, newest: FoldedPage<T>) {
     this.end = newest.position.serial;
@@ -28,12 +38,31 @@ export class Transcript<T> {
     return (this.#list ??= Array.from(this.#rows.values(), ({ message }) => message));
   }
 
+  get size(): number {
+    return this.#rows.size;
+  }
+
+  /** The serial of the oldest message. */
+  get oldest(): number {
+    return this.#rows.keys().next().value ?? Infinity;
+  }
+
+  /** Grows whenever the messages or the read marker change. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** No message expires earlier, by `performance.now()`. */
+  get soonestExpiry(): number {
+    return this.#soonestExpiry;
+  }
+
   prepend({ messages, position, before, read }: FoldedPage<T>): void {
-    const older = messages.map((message) => [message.serial, { message, through: position.serial }] as const);
+    const older = messages.map((message) => [message.serial, this.#row(message, position.serial)] as const);
     this.#rows = new Map([...older, ...this.#rows]);
-    this.#list = undefined;
+    this.#changed();
     this.before = before;
-    this.read = Math.max(this.read, read);
+    this.#markRead(read);
   }
 
   /** Forgets the oldest messages beyond a count. They become an older page. */
@@ -43,52 +72,175 @@ export class Transcript<T> {
         this.before = serial;
         return;
       }
-      this.#rows.delete(serial);
-      this.#list = undefined;
+      this.#remove(serial);
     }
   }
 
-  /** Returns whether the messages or the read marker have changed. */
-  apply(event: Message<T>): boolean {
+  apply(event: Message<T>): void {
     const { serial, change } = event;
-    const { end, read } = this;
+    const { end } = this;
     this.end = Math.max(end, serial);
-    const own = event.author?.user === this.user;
-    const row = change && this.#rows.get(change.target);
-    if (!change && serial > end) {
-      this.#set({ ...event, appends: [], version: serial, edited: undefined, reactions: [] }, serial);
-    } else if (change?.kind === 'read') {
-      this.read = own ? Math.max(read, change.target) : read;
-      return this.read !== read;
-    } else if (row && serial > row.through && change.kind === 'delete') {
-      this.#rows.delete(change.target);
-      this.#list = undefined;
-    } else if (row && serial > row.through) {
-      this.#set(changed(row.message, event, own), serial);
-    } else {
-      return false;
+    if (!change) {
+      if (serial > end) {
+        const message = { ...event, appends: [], version: serial, edited: undefined, reactions: [] };
+        this.#rows.set(serial, this.#row(message, serial));
+        this.#changed();
+      }
+      return;
     }
-    return true;
+    const { kind, target, reaction = '' } = change;
+    const row = this.#rows.get(target);
+    if (kind === 'edit' || kind === 'append') {
+      if (row && serial > row.through) {
+        Object.assign(row, { message: revised(row.message, event), through: serial });
+        this.#changed();
+      }
+    } else if (kind === 'delete') {
+      this.#remove(target);
+    } else if (event.author?.user === this.user) {
+      this.applyOwn({ ...change, offset: serial });
+    } else if (kind === 'react' || kind === 'unreact') {
+      this.#react(target, (reactions) => reactions.count(reaction, kind === 'react', serial));
+    }
   }
 
-  #set(message: FoldedMessage<T>, through: number): void {
-    this.#rows.set(message.serial, { message, through });
+  applyOwn({ offset, kind, target, reaction = '' }: OwnChange): void {
+    if (kind === 'read') {
+      this.#markRead(target);
+    } else if (kind === 'react' || kind === 'unreact') {
+      this.#react(target, (reactions) => reactions.countOwn(reaction, kind === 'react', offset));
+    }
+  }
+
+  applySummary({ removed = [], totals = [], totals_offset: counted = 0, own = [] }: Summary): void {
+    removed.forEach(({ first, last }) => this.#within(first, last).forEach((serial) => this.#remove(serial)));
+    own.forEach((change) => this.applyOwn(change));
+    for (const { offset, reactions: counts = {}, expires_in_ms: expiresInMs } of totals) {
+      this.#react(offset, (reactions) => {
+        Object.entries(counts).forEach(([reaction, count]) => reactions.setTotal(reaction, count, counted));
+      });
+      this.#expireIn(offset, this.#rows.has(offset) ? expiresInMs : undefined);
+    }
+  }
+
+  /**
+   * Takes the reactions from an outline, and drops the messages that it lacks.
+   *
+   * @param before what the outline was requested with
+   * @returns the serials of the messages whose text differs, ascending
+   */
+  correct(page: OutlinePage, before?: number): number[] {
+    const { outlines = [], offset: position = 0, before: first = 0, read = 0 } = page;
+    const present = new Map(outlines.map((outline) => [outline.offset, outline]));
+    this.#markRead(read);
+    return this.#within(first, Math.min(position, (before ?? Infinity) - 1)).filter((serial) => {
+      const [row, outline] = [this.#rows.get(serial), present.get(serial)];
+      if (!row || !outline) {
+        this.#remove(serial);
+        return false;
+      }
+      Object.assign(row, { reacted: position, reactions: undefined });
+      this.#setReactions(row, new Reactions(reactionsOf(outline), position).list);
+      this.#expireIn(serial, outline.expires_in_ms);
+      const { version = serial, appends = 0 } = outline;
+      return row.message.version !== version || row.message.appends.length !== appends;
+    });
+  }
+
+  /** Replaces the messages that a page covers. */
+  replace({ messages, position, before: first = 0 }: FoldedPage<T>, before: number): void {
+    const present = new Map(messages.map((message) => [message.serial, message]));
+    for (const serial of this.#within(first, Math.min(position.serial, before - 1))) {
+      const [row, message] = [this.#rows.get(serial), present.get(serial)];
+      if (!row || !message) {
+        this.#remove(serial);
+      } else {
+        this.#rows.set(serial, this.#row(message, position.serial));
+        this.#changed();
+      }
+    }
+  }
+
+  /** Drops the messages whose time to live has passed. */
+  expire(): void {
+    const now = performance.now();
+    this.#soonestExpiry = Infinity;
+    for (const [serial, atMs] of this.#expiries) {
+      if (atMs <= now) {
+        this.#remove(serial);
+      } else {
+        this.#soonestExpiry = Math.min(this.#soonestExpiry, atMs);
+      }
+    }
+  }
+
+  /** A range may be one serial, or all that the channel has ever had. */
+  #within(first: number, last: number): number[] {
+    if (first === last) {
+      return this.#rows.has(first) ? [first] : [];
+    }
+    const serials = [];
+    for (const serial of this.#rows.keys()) {
+      if (serial > last) {
+        break;
+      } else if (serial >= first) {
+        serials.push(serial);
+      }
+    }
+    return serials;
+  }
+
+  #row(message: FoldedMessage<T>, position: number): Row<T> {
+    this.#expireIn(message.serial, message.expiresInMs);
+    return { message, through: position, reacted: position };
+  }
+
+  #expireIn(serial: number, ms: number | undefined): void {
+    if (ms) {
+      const atMs = Math.min(performance.now() + ms, this.#expiries.get(serial) ?? Infinity);
+      this.#expiries.set(serial, atMs);
+      this.#soonestExpiry = Math.min(this.#soonestExpiry, atMs);
+    }
+  }
+
+  #react(serial: number, change: (reactions: Reactions) => void): void {
+    const row = this.#rows.get(serial);
+    if (row) {
+      change((row.reactions ??= new Reactions(row.message.reactions, row.reacted)));
+      this.#setReactions(row, row.reactions.list);
+    }
+  }
+
+  #setReactions(row: Row<T>, reactions: Reaction[]): void {
+    const shown = row.message.reactions;
+    const isShown = ({ reaction, count, own }: Reaction) =>
+      shown.some((each) => each.reaction === reaction && each.count === count && each.own === own);
+    if (reactions.length !== shown.length || !reactions.every(isShown)) {
+      row.message = { ...row.message, reactions };
+      this.#changed();
+    }
+  }
+
+  #markRead(serial: number): void {
+    this.#revision += Number(serial > this.read);
+    this.read = Math.max(this.read, serial);
+  }
+
+  #remove(serial: number): void {
+    this.#expiries.delete(serial);
+    if (this.#rows.delete(serial)) {
+      this.#changed();
+    }
+  }
+
+  #changed(): void {
     this.#list = undefined;
+    this.#revision++;
   }
 }
 
-function changed<T>(message: FoldedMessage<T>, event: Message<T>, own: boolean): FoldedMessage<T> {
-  const { kind, reaction = '' } = event.change ?? {};
-  switch (kind) {
-    case 'edit':
-    case 'append':
-      return revised(message, event);
-    case 'react':
-    case 'unreact':
-      return { ...message, reactions: counted(message.reactions, reaction, kind === 'react', own) };
-    default:
-      return message;
-  }
+function reactionsOf({ reactions = {}, own = [] }: Outline): Reaction[] {
+  return Object.entries(reactions).map(([reaction, count]) => ({ reaction, count, own: own.includes(reaction) }));
 }
 
 /** By the rules of the server's folded history. Only a publish hook can tag the message of a client. */
@@ -107,13 +259,4 @@ function revised<T>(message: FoldedMessage<T>, event: Message<T>): FoldedMessage
     keptTags,
     tags: event.author?.client ? { ...message.tags, ...tags } : message.tags,
   };
-}
-
-/** The shard stores only reactions that change a total, so adding and subtracting is enough. */
-function counted(totals: Reaction[], reaction: string, added: boolean, own: boolean): Reaction[] {
-  const before = totals.find((total) => total.reaction === reaction) ?? { reaction, count: 0, own: false };
-  const after = { reaction, count: before.count + (added ? 1 : -1), own: own ? added : before.own };
-  return [...totals.filter((total) => total !== before), after]
-    .filter(({ count }) => count > 0)
-    .sort((a, b) => (a.reaction < b.reaction ? -1 : 1));
 }

@@ -59,6 +59,7 @@ async function open(entry) {
       countUnread();
     },
     onMessage: (message) => typing.received(message),
+    everyChange: false,
     onError: showError,
   });
   countUnread();

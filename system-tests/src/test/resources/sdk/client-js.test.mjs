@@ -172,7 +172,8 @@ test('a refused change does not disturb the messages behind it', async (t) => {
 
   const results = outcomes.map(({ value, reason }) => value?.serial ?? reason?.code);
   assert.deepEqual(results, [193, 2, 192, 2, 3, 194, 4, undefined]);
-  await eventually(() => room.read === serial);
+  assert.equal(room.read, serial);
+  await eventually(() => room.messages.at(-1).version === 4);
   assert.deepEqual(room.messages, (await api.foldedHistory('rooms:a', { user: 'bob' })).messages);
   assert.deepEqual((await bob.unread(['rooms:a', 'rooms:none'])).map(({ read }) => read), [1, 0]);
   assert.equal((await api.unread('ann', ['rooms:a']))[0].count, 1);

@@ -55,6 +55,7 @@ class ClientJsSystemTest {
             "client-js-link.mjs",
             "client-js.test.mjs",
             "client-js-pages.test.mjs",
+            "client-js-rooms.test.mjs",
             "client-js-links.test.mjs");
 
     private static EdgeCluster cluster;
@@ -140,6 +141,11 @@ class ClientJsSystemTest {
         runInNodeJs("client-js.test.mjs");
 
         assertEquals(List.of("ann \"é\""), stored("hooked"));
+    }
+
+    @Test
+    void anOpenRoomEqualsTheFoldedHistory() throws Exception {
+        runInNodeJs("client-js-rooms.test.mjs");
     }
 
     @Test

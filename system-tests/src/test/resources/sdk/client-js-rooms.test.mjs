@@ -1,0 +1,114 @@
+// An open room equals the folded history, whatever happens to it. Runs against the cluster of ClientJsSystemTest.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import { allow, api, connect, eventually, follow, signer } from './client-js-setup.mjs';
+
+const inRooms = (t, user, region = 'us') => connect(t, user, {
+  region, token: () => signer.connectionToken({ user, allow: { 'rooms:*': allow['default:*'] } }),
+});
+
+const visible = (messages) => messages.map(({ serial, data, appends, version, reactions }) => (
+  { serial, data, appends, version, reactions }));
+
+/** With the older pages that it has not loaded yet. */
+async function equalsHistory(room, user) {
+  let [shown, stored] = [[], []];
+  await eventually(async () => {
+    await room.loadOlder();
+    const page = await api.foldedHistory(room.channel, { user, limit: 300 });
+    [shown, stored] = [[visible(room.messages), room.read], [visible(page.messages), page.read]];
+    return isDeepStrictEqual(shown, stored);
+  }).catch(() => assert.deepEqual(shown, stored));
+}
+
+const disconnect = (user) => api.call('disconnect', { user, disconnect: { code: 3011, reason: 'test' } });
+
+function randomOf(seed) {
+  let state = seed;
+  return (bound) => (state = (state * 48_271) % 2_147_483_647) % bound;
+}
+
+for (const seed of [11, 12]) {
+  test(`rooms follow random changes, removals and reconnects (seed ${seed})`, async (t) => {
+    const [channel, random] = [`rooms:random${seed}`, randomOf(seed)];
+    const [ann, bob] = [`ann${seed}`, `bob${seed}`];
+    const serials = [(await api.publish(channel, 0, { user: ann })).serial];
+    const originals = [...serials];
+    const rooms = await Promise.all([
+      inRooms(t, ann).openRoom(channel, { user: ann, limit: 5 }),
+      inRooms(t, ann, 'eu').openRoom(channel, { user: ann, limit: 5, behindMax: 3 }),
+      inRooms(t, bob, 'ap').openRoom(channel, { user: bob, everyChange: true }),
+    ]);
+    const recent = (list) => list[Math.max(0, list.length - 1 - random(8))];
+    const reaction = () => ({ kind: random(3) ? 'react' : 'unreact', target: recent(originals), reaction: 'ab'[random(2)] });
+    const publish = async (data, options) => originals.push((await api.publish(channel, data, options)).serial);
+    const steps = [
+      (step) => publish(step, { user: ann }),
+      (step) => publish(step, { user: ann }),
+      (step) => publish(step, { user: ann, ttlMs: 200 + random(2_000) }),
+      (data) => api.change(channel, { kind: random(2) ? 'edit' : 'append', target: recent(originals) }, { data, user: ann }),
+      () => api.change(channel, reaction(), { user: [ann, bob, 'cy'][random(3)] }),
+      () => api.change(channel, reaction(), { user: [ann, bob, 'cy'][random(3)] }),
+      () => rooms[random(3)].react(recent(originals), 'a'),
+      () => rooms[random(3)].unreact(recent(originals), 'a'),
+      () => api.change(channel, { kind: 'read', target: recent(originals) }, { user: [ann, bob][random(2)] }),
+      () => (random(3) ? api.delete(channel, recent(serials)) : rooms[0].delete(recent(originals))),
+      () => (random(4) ? api.delete(channel, recent(originals)) : disconnect([ann, bob][random(2)])),
+    ];
+
+    for (let step = 1; step <= 150; step++) {
+      // A change may be refused, because its target is gone.
+      const result = await steps[random(steps.length)](step).catch((error) => assert.ok(error.code === 192 || error.temporary, error));
+      serials.push(result?.serial ?? originals.at(-1));
+      if (step % 50 === 0) {
+        await Promise.all(rooms.map((room, i) => equalsHistory(room, i < 2 ? ann : bob)));
+      }
+    }
+  });
+}
+
+test('a purge while the client was away reaches its room', async (t) => {
+  await api.publish('rooms:purged', 'old');
+  let online = true;
+  const token = async () => {
+    await eventually(() => online);
+    return signer.connectionToken({ user: 'pia', ttlSeconds: 2, allow: { 'rooms:*': allow['default:*'] } });
+  };
+  const pia = connect(t, 'pia', { token });
+  const room = await pia.openRoom('rooms:purged', { user: 'pia' });
+  await equalsHistory(room, 'pia');
+  online = false;
+  await eventually(() => disconnect('pia').then(() => pia.status.state !== 'connected', () => false));
+
+  await api.call('history_remove', { channel: 'rooms:purged' });
+  online = true;
+
+  await eventually(() => room.messages.length === 0);
+});
+
+test('a plain subscriber that joins a summarised room gets every reaction', async (t) => {
+  const { serial: target } = await api.publish('rooms:shared', 'a');
+  const ann = inRooms(t, 'ann');
+  const room = await ann.openRoom('rooms:shared', { user: 'ann' });
+  await api.change('rooms:shared', { kind: 'react', target, reaction: '+' }, { user: 'bob' });
+  await equalsHistory(room, 'ann');
+
+  const seen = await follow(ann, 'rooms:shared');
+  await api.change('rooms:shared', { kind: 'react', target, reaction: '+' }, { user: 'cy' });
+
+  await eventually(() => seen.at(-1)?.author.user === 'cy');
+  await equalsHistory(room, 'ann');
+});
+
+test('the viewers of all regions are counted', async (t) => {
+  await api.publish('rooms:counted', 'a');
+  const counts = [];
+  const rooms = await Promise.all(['us', 'eu', 'ap'].map((region, i) => inRooms(t, `v${i}`, region)
+    .openRoom('rooms:counted', { user: `v${i}`, onViewers: (count) => (counts[i] = count) })));
+  await eventually(() => isDeepStrictEqual(counts, [3, 3, 3]));
+
+  rooms[2].close();
+
+  await eventually(() => counts[0] === 2 && counts[1] === 2);
+});
