@@ -110,6 +110,20 @@ public enum Figure {
     GATEWAYS_END("gatewaysEnd", "gateways end", 0, false),
     /** The highest utilization that any gateway reported. */
     UTILIZATION_PEAK("utilizationPeak", "util peak", 2, false),
+    /** From the first viewer's connect until all had their rooms open. */
+    JOIN_SECONDS("joinSeconds", "join s", 1, false),
+    /** CPU time of all servers for one viewer's connect and rooms, in microseconds. */
+    JOIN_CPU("joinCpuMicros", "join cpu us", 0, false),
+    /** Reads at the replicas while all viewers joined. */
+    JOIN_READS("joinReads", "join reads", 0, false),
+    /** Bytes that one viewer received while all of them acted once. */
+    BYTES_PER_VIEWER("bytesPerViewer", "B/viewer", 0, false),
+    /** CPU time of all servers in that period, in microseconds per viewer. */
+    CPU_PER_VIEWER("cpuMicrosPerViewer", "cpu us/viewer", 0, false),
+    /** Messages and changes that the rooms held afterwards, per viewer. */
+    STORED_PER_VIEWER("storedPerViewer", "stored/viewer", 2, false),
+    /** From the kill of a gateway until every viewer had the right transcript, totals and count of viewers. */
+    AGREED_SECONDS("agreedSeconds", "agreed s", 1, false),
     /** Gaps in what was delivered, and messages delivered twice. */
     GAPS("gaps", "gaps", 0, false),
     DUPLICATES("duplicates", "duplicates", 0, false),

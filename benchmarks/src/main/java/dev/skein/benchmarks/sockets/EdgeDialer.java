@@ -3,6 +3,7 @@ package dev.skein.benchmarks.sockets;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -16,6 +17,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Opens WebSockets to the edge, all on one thread. Thread-safe. */
 public final class EdgeDialer implements AutoCloseable {
@@ -34,6 +36,15 @@ public final class EdgeDialer implements AutoCloseable {
      * @param socket told what becomes of it
      */
     public void dial(String address, EdgeSocket socket) {
+        dial(address, "centrifuge-protobuf", socket, failure -> socket.exceptionCaught(null, failure));
+    }
+
+    /** The same with the JSON protocol. */
+    public void dial(String address, JsonSocket socket) {
+        dial(address, "centrifuge-json", socket, failure -> socket.end(failure.toString()));
+    }
+
+    private void dial(String address, String protocol, ChannelHandler socket, Consumer<Throwable> failed) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
         int port = Integer.parseInt(address.substring(colon + 1));
@@ -50,22 +61,22 @@ public final class EdgeDialer implements AutoCloseable {
                                 .addLast(
                                         new HttpClientCodec(),
                                         new HttpObjectAggregator(ANSWER_BYTES_MAX),
-                                        new WebSocketClientProtocolHandler(config(address)),
+                                        new WebSocketClientProtocolHandler(config(address, protocol)),
                                         socket);
                     }
                 })
                 .connect(host, port)
                 .addListener((ChannelFutureListener) connected -> {
                     if (!connected.isSuccess()) {
-                        socket.exceptionCaught(null, connected.cause());
+                        failed.accept(connected.cause());
                     }
                 });
     }
 
-    private static WebSocketClientProtocolConfig config(String address) {
+    private static WebSocketClientProtocolConfig config(String address, String protocol) {
         return WebSocketClientProtocolConfig.newBuilder()
                 .webSocketUri(URI.create("ws://" + address + "/connection/websocket"))
-                .subprotocol("centrifuge-protobuf")
+                .subprotocol(protocol)
                 .maxFramePayloadLength(FRAME_BYTES_MAX)
                 .handleCloseFrames(false)
                 .dropPongFrames(true)
@@ -74,7 +85,7 @@ public final class EdgeDialer implements AutoCloseable {
     }
 
     /** Has something done on the thread, later. */
-    void later(Runnable task, long millis) {
+    public void later(Runnable task, long millis) {
         loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 

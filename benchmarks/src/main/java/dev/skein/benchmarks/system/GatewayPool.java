@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,6 +51,7 @@ public final class GatewayPool implements AutoCloseable {
     private final List<Gateway> wanted = new ArrayList<>();
     private final List<ServerProcess> stopping = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
+    private final Map<String, Object> nodeSettings = new HashMap<>();
     private ClusterState state;
     private volatile List<String> ready = List.of();
 
@@ -58,6 +60,38 @@ public final class GatewayPool implements AutoCloseable {
         this.directory = directory;
         this.jvm = jvm;
         this.sessionsMax = sessionsMax;
+    }
+
+    /** Sets a key below {@code node} for the gateways that start from now on. */
+    public void configure(String key, Object value) {
+        nodeSettings.put(key, value);
+    }
+
+    /** Ends the newest gateway with SIGKILL, and returns its address. */
+    public String killOne() throws IOException {
+        Gateway gateway = wanted.remove(wanted.size() - 1);
+        gateway.process().kill();
+        stopping.add(gateway.process());
+        return gateway.node().edge();
+    }
+
+    /** The processes of the gateways that should run. */
+    public List<ServerProcess> processes() {
+        return wanted.stream().map(Gateway::process).toList();
+    }
+
+    /** The addresses of the gateways that the last probe found ready. */
+    public List<String> edges() {
+        return ready;
+    }
+
+    /** A metric without labels, added up over the storage nodes and the gateways. */
+    public double total(String metric) throws IOException {
+        double total = 0;
+        for (NodeRecord node : state.nodes()) {
+            total += value(scrape(node), metric);
+        }
+        return total;
     }
 
     /** Starts gateways, or sends SIGTERM to the newest ones. Does not wait. */
@@ -152,6 +186,7 @@ public final class GatewayPool implements AutoCloseable {
         File file = directory.config(id).toFile();
         JsonNode config = yaml.readTree(file);
         ((ObjectNode) config.get("node")).put("sessionsMax", sessionsMax).remove("shedding");
+        nodeSettings.forEach(((ObjectNode) config.get("node"))::putPOJO);
         yaml.writeValue(file, config);
         return new Gateway(node, jvm.launch(node, directory));
     }

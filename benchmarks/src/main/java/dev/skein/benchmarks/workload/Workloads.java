@@ -36,7 +36,8 @@ public final class Workloads {
             new IdleSockets(),
             new SocketOutage(),
             new GatewayScaling(),
-            new GatewayRamp());
+            new GatewayRamp(),
+            new Audiences());
 
     private Workloads() {}
 

@@ -1,0 +1,113 @@
+package dev.skein.benchmarks.audience;
+
+import dev.skein.benchmarks.audience.AudienceReport.RoomState;
+import dev.skein.benchmarks.measure.Latencies;
+import dev.skein.benchmarks.sockets.EdgeDialer;
+import dev.skein.benchmarks.sockets.JsonSocket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** The viewers of one process. Owned by the dialer's event loop. */
+final class Fleet {
+    /** Viewers who are still opening their rooms. More would only wait in the gateways' queues, and time out there. */
+    private static final int ARRIVING_MAX = 200;
+
+    private static final int ARRIVAL_POLL_MILLIS = 10;
+
+    final Counts counts = new Counts();
+
+    private final EdgeDialer dialer;
+    private final AudiencePlan plan;
+    private final List<String> gateways;
+    private final Random random = new Random();
+    private final List<Viewer> viewers = new ArrayList<>();
+    private final List<Viewer> arriving = new ArrayList<>();
+    private int aboutToAct;
+    private Latencies delays = new Latencies(0, 0, 0, 0, 0);
+
+    Fleet(EdgeDialer dialer, AudiencePlan plan) {
+        this.dialer = dialer;
+        this.plan = plan;
+        gateways = new ArrayList<>(plan.gateways());
+    }
+
+    /** Connects the viewers with these numbers, as fast as the gateways take them. */
+    void arrive(int first, int end) {
+        arriving.removeIf(Viewer::isSettled);
+        int next = first;
+        for (; next < end && arriving.size() < ARRIVING_MAX; next++) {
+            Viewer viewer = new Viewer(this, next, plan.roomsOf(next));
+            viewers.add(viewer);
+            arriving.add(viewer);
+            viewer.dial();
+        }
+        int rest = next;
+        if (rest < end) {
+            later(() -> arrive(rest, end), ARRIVAL_POLL_MILLIS);
+        }
+    }
+
+    /** Each viewer acts once, at a random moment of a period. */
+    void act(int periodMillis) {
+        counts.delays.open(System.nanoTime());
+        aboutToAct += viewers.size();
+        for (Viewer viewer : viewers) {
+            later(
+                    () -> {
+                        aboutToAct--;
+                        viewer.act();
+                    },
+                    randomMillis(periodMillis));
+        }
+    }
+
+    /** Fixes the delays that reports show. */
+    void stopTiming() {
+        delays = counts.delays.take();
+    }
+
+    /** @param withStates whether to look at every transcript, which stalls the viewers for a moment */
+    AudienceReport report(boolean withStates) {
+        Map<String, Set<RoomState>> states = new HashMap<>();
+        for (Viewer viewer : withStates ? viewers : List.<Viewer>of()) {
+            viewer.rooms().forEach(room -> states.computeIfAbsent(room.channel, first -> new HashSet<>())
+                    .add(new RoomState(room.transcript.digest(), room.viewers())));
+        }
+        return new AudienceReport(
+                viewers.stream().filter(Viewer::isSettled).count() - aboutToAct,
+                counts.bytes,
+                counts.repeats,
+                counts.jumps,
+                counts.disconnects,
+                delays.p50Ms(),
+                delays.p99Ms(),
+                states,
+                counts.lastProblem);
+    }
+
+    String token(int viewer) {
+        return plan.tokens().of("viewer" + viewer);
+    }
+
+    /** To any gateway that runs, as a load balancer would. */
+    void dial(JsonSocket socket) {
+        dialer.dial(gateways.get(random.nextInt(gateways.size())), socket);
+    }
+
+    void forgetGateway(String address) {
+        gateways.remove(address);
+    }
+
+    int randomMillis(int bound) {
+        return random.nextInt(Math.max(1, bound));
+    }
+
+    void later(Runnable task, long millis) {
+        dialer.later(task, millis);
+    }
+}

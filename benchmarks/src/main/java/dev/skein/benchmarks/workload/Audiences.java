@@ -1,0 +1,54 @@
+package dev.skein.benchmarks.workload;
+
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.report.Figures;
+import dev.skein.benchmarks.report.Shape;
+import java.io.IOException;
+import java.util.List;
+
+/** What a crowd costs: viewers of one room, and users with 20 rooms each, at two sizes. */
+final class Audiences implements OwnWorkload {
+
+    @Override
+    public String name() {
+        return "audience";
+    }
+
+    @Override
+    public String about() {
+        return "signed-in WebSockets open rooms, react, mark them read, type, come and go; then a gateway is killed";
+    }
+
+    @Override
+    public List<Shape> shapes() {
+        return List.of(
+                new Shape(100, 4, 1, 500),
+                new Shape(100, 4, 1, 5_000),
+                new Shape(100, 4, 100, 100),
+                new Shape(100, 4, 1_000, 1_000));
+    }
+
+    @Override
+    public Exercise open(RunningTarget target, Shape shape, Settings settings) {
+        return new Exercise() {
+            private String note = "";
+
+            @Override
+            public Figures measure() throws IOException {
+                try (AudienceRun run = new AudienceRun(target, shape, settings)) {
+                    Figures figures = run.measure();
+                    note = run.note();
+                    return figures;
+                }
+            }
+
+            @Override
+            public String note() {
+                return note;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+}
