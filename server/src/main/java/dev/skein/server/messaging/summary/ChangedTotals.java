@@ -1,7 +1,10 @@
 package dev.skein.server.messaging.summary;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -9,9 +12,11 @@ import dev.skein.proto.client.v1.MessageTotals;
 import dev.skein.proto.client.v1.ReactionTotal;
 import dev.skein.proto.client.v1.Summary;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -34,13 +39,22 @@ final class ChangedTotals {
         return waiting.isEmpty();
     }
 
-    /** Returns false if there were too many, which are then all forgotten. */
+    /** Returns false if there were too many. Those of the users with the most are then forgotten, at least half. */
     boolean add(Total total, String user) {
         waiting.merge(total, user, (first, later) -> first.equals(later) ? first : "");
         if (waiting.size() <= WAITING_MAX) {
             return true;
         }
-        waiting.clear();
+        Set<String> heaviest = new HashSet<>();
+        int forgotten = 0;
+        for (Multiset.Entry<String> each : Multisets.copyHighestCountFirst(HashMultiset.create(waiting.values()))
+                .entrySet()) {
+            if (forgotten < WAITING_MAX / 2) {
+                heaviest.add(each.getElement());
+                forgotten += each.getCount();
+            }
+        }
+        waiting.values().removeIf(heaviest::contains);
         return false;
     }
 

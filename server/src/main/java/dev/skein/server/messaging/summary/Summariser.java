@@ -38,6 +38,9 @@ public final class Summariser {
     /** Waking the subscriptions, letting each send and flushing their connections each take a pass of the loop. */
     private static final int DELIVERY_PASSES = 3;
 
+    /** Forgotten totals make every viewer read again, so one user in a loop must not cause that more often. */
+    static final long FORGOTTEN_MILLIS = 30_000;
+
     static final long NO_ROUND = -1;
     static final int ROUNDS_MAX = 16;
 
@@ -60,6 +63,7 @@ public final class Summariser {
     private boolean started;
     private boolean closed;
     private boolean requested;
+    private boolean hasForgotten;
     private long epoch;
     private long lastSerial;
 
@@ -163,7 +167,16 @@ public final class Summariser {
     }
 
     private void change(Total total, String user) {
-        changes.outdated |= !totals.add(total, user);
+        if (!totals.add(total, user) && !hasForgotten) {
+            hasForgotten = true;
+            loop.schedule(FORGOTTEN_MILLIS, this::reportForgotten);
+        }
+    }
+
+    private synchronized void reportForgotten() {
+        hasForgotten = false;
+        changes.outdated = true;
+        schedule();
     }
 
     private void outdate() {
@@ -173,7 +186,7 @@ public final class Summariser {
     }
 
     /** Their serials mean nothing in another epoch. Skipping a number tells every cursor that it has missed one. */
-    private void forgetRounds() {
+    private synchronized void forgetRounds() {
         rounds.clear();
         lastNumber = lastNumber + 1;
     }

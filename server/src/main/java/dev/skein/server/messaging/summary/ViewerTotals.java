@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Adds up the nodes' reports of their viewers, for the shards that this node leads. Nothing is stored: every node repeats
- * its report, so a new leader has them all after one interval, and a dead node's report expires. Thread-safe.
+ * Adds up the nodes' reports of their viewers, for the shards that this node leads. Nothing is stored: every node
+ * repeats its report, so a new leader has them all after one interval, and a dead node's report expires. Thread-safe.
  */
 public final class ViewerTotals {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(ViewerCounts.INTERVAL_MILLIS);

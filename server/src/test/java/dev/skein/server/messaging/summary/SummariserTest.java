@@ -102,6 +102,26 @@ class SummariserTest {
     }
 
     @Test
+    void aUserInALoopMakesOthersReadAgainOnlyRarely() {
+        react("bob", 999, "up");
+        for (int name = 0; name < 3 * ChangedTotals.WAITING_MAX; name++) {
+            react("eve", 1, "r" + name);
+        }
+        loop.run();
+        Summary first = takeAll(ann).get(0);
+        assertEquals(999, first.getTotals(1).getSerial());
+        assertFalse(first.getOutdated());
+
+        int outdated = 0;
+        for (long millis = 0; millis < 2 * Summariser.FORGOTTEN_MILLIS; millis += 1_000) {
+            loop.advance(1_000);
+            outdated += (int) takeAll(ann).stream().filter(Summary::getOutdated).count();
+        }
+
+        assertEquals(1, outdated);
+    }
+
+    @Test
     void aUserWithTooManyOwnChangesIsTheOnlyOneToReadAgain() {
         SummaryCursor bob = viewer("bob");
         for (int target = 1; target <= PendingChanges.OWN_MAX + 1; target++) {
