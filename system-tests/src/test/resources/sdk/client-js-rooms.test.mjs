@@ -41,13 +41,14 @@ for (const seed of [11, 12]) {
       inRooms(t, bob, 'ap').openRoom(channel, { user: bob, everyChange: true }),
     ]);
     const recent = (list) => list[Math.max(0, list.length - 1 - random(8))];
-    const reaction = () => ({ kind: random(3) ? 'react' : 'unreact', target: recent(originals), reaction: 'ab'[random(2)] });
+    const change = (kind, other) => ({ kind: random(3) ? kind : other, target: recent(originals) });
+    const reaction = () => ({ ...change('react', 'unreact'), reaction: 'ab'[random(2)] });
     const publish = async (data, options) => originals.push((await api.publish(channel, data, options)).serial);
     const steps = [
       (step) => publish(step, { user: ann }),
       (step) => publish(step, { user: ann }),
       (step) => publish(step, { user: ann, ttlMs: 200 + random(2_000) }),
-      (data) => api.change(channel, { kind: random(2) ? 'edit' : 'append', target: recent(originals) }, { data, user: ann }),
+      (data) => api.change(channel, change('append', 'edit'), { data, user: ann }),
       () => api.change(channel, reaction(), { user: [ann, bob, 'cy'][random(3)] }),
       () => api.change(channel, reaction(), { user: [ann, bob, 'cy'][random(3)] }),
       () => rooms[random(3)].react(recent(originals), 'a'),
@@ -59,7 +60,8 @@ for (const seed of [11, 12]) {
 
     for (let step = 1; step <= 150; step++) {
       // A change may be refused, because its target is gone.
-      const result = await steps[random(steps.length)](step).catch((error) => assert.ok(error.code === 192 || error.temporary, error));
+      const result = await steps[random(steps.length)](step)
+        .catch((error) => assert.ok(error.code === 192 || error.temporary, error));
       serials.push(result?.serial ?? originals.at(-1));
       if (step % 50 === 0) {
         await Promise.all(rooms.map((room, i) => equalsHistory(room, i < 2 ? ann : bob)));

@@ -44,6 +44,22 @@ class BenchSystemTest {
         assertTrue(report.at("/rows/0/deliveryP50Ms").asDouble() > 0, report::toString);
     }
 
+    @Test
+    void anAudienceAgreesWithTheHistoryAfterLosingAGateway() throws IOException {
+        Path json = folder.resolve("rows.json");
+        Path data = folder.resolve("data");
+        List<String> arguments = new ArrayList<>(List.of("--workload=audience", "--data=" + data, "--json=" + json));
+        arguments.addAll(List.of("--quick", "--shards=1", "--subscribers=40", "--seconds=1", "--repeat=1"));
+
+        assertEquals(0, BenchMain.commandLine().execute(arguments.toArray(String[]::new)));
+
+        JsonNode row = new ObjectMapper().readTree(json.toFile()).at("/rows/0");
+        assertTrue(row.get("storedPerViewer").asDouble() > 2, row::toString);
+        assertTrue(row.get("bytesPerViewer").asDouble() > 0, row::toString);
+        assertEquals(0, row.get("duplicates").asDouble(), row::toString);
+        assertNothingIsLeftIn(data);
+    }
+
     /** Runs one workload, and checks what every row has. */
     private JsonNode measure(String workload, String... more) throws IOException {
         Path json = folder.resolve("rows.json");

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link Fleet} as a process. It reads an {@link AudiencePlan} and then commands, a line each, and answers each command
- * with an {@link AudienceReport}. It ends with its input.
+ * A {@link Fleet} as a process. It reads an {@link AudiencePlan} and then commands, a line each, and answers each
+ * command with an {@link AudienceReport}. It ends with its input.
  */
 public final class AudienceMain {
     private AudienceMain() {}

@@ -1,6 +1,6 @@
 /**
- * The viewers of the workload {@code audience}: signed-in WebSockets that keep rooms open, in processes of their own. In
- * each process, one event loop owns all viewers. Start at {@link dev.skein.benchmarks.audience.Audience}.
+ * The viewers of the workload {@code audience}: signed-in WebSockets that keep rooms open, in processes of their own.
+ * In each process, one event loop owns all viewers. Start at {@link dev.skein.benchmarks.audience.Audience}.
  */
 @NullMarked
 package dev.skein.benchmarks.audience;

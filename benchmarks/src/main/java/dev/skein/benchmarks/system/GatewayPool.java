@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -72,7 +73,7 @@ public final class GatewayPool implements AutoCloseable {
         Gateway gateway = wanted.remove(wanted.size() - 1);
         gateway.process().kill();
         stopping.add(gateway.process());
-        return gateway.node().edge();
+        return Objects.requireNonNull(gateway.node().edge());
     }
 
     /** The processes of the gateways that should run. */
