@@ -32,6 +32,8 @@ export interface FoldedMessage<T = unknown> extends Message<T> {
   /** The serial of the last edit or append, or else its own. */
   version: number;
   edited?: Date;
+  /** The serial of the last edit. */
+  editSerial?: number;
   /** The user of the last edit, or of a later append by somebody other than the author. Empty for a backend. */
   editor?: string;
   /** After an edit or append: the tags that every edit keeps. Those of a publish hook go with their text. */
@@ -62,6 +64,7 @@ export interface Unread {
 interface WireFolded extends WireMessage {
   version: number;
   edited?: number;
+  edit_offset?: number;
   editor?: string;
   kept_tags?: Record<string, string>;
   expires_in_ms?: number;
@@ -106,6 +109,7 @@ export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
     version: message.version,
     edited: message.edited ? new Date(message.edited) : undefined,
     ...(message.version !== message.offset && { editor: message.editor, keptTags: message.kept_tags ?? {} }),
+    ...(message.edit_offset !== undefined && { editSerial: message.edit_offset }),
     ...(message.expires_in_ms !== undefined && { expiresInMs: message.expires_in_ms }),
     reactions: (message.reactions ?? []).map(({ reaction, count, own = false }) => ({ reaction, count, own })),
   }));

@@ -166,6 +166,9 @@ export class Feed {
     if (subscriber === this.#tokenOwner) {
       this.#restart();
     } else if (needsMore || this.#needsOtherSummaries() || (start && !subscriber.canFollow(start))) {
+      if (start) {
+        subscriber.reserve(start, this.#backlogEnd);
+      }
       this.#restartWithNewToken();
     } else if (start) {
       subscriber.follow(start, this.#backlogEnd);

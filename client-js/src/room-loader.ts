@@ -61,6 +61,21 @@ export class RoomLoader<T> {
     return this.#exclusively(() => this.#prepend(consistent));
   }
 
+  /** Whether removals have left less than half of a page, although there are older messages. */
+  get isShort(): boolean {
+    const { limit = LIMIT_DEFAULT, messagesMax = Infinity } = this.options;
+    return this.transcript?.before !== undefined && 2 * this.transcript.size < Math.min(limit, messagesMax);
+  }
+
+  /** Loads an older page if the room is still short, without widening its window. */
+  refill(): Promise<void> {
+    return this.#exclusively(async () => {
+      const older = this.#older;
+      await (this.isShort ? this.#prepend(true) : undefined);
+      this.#older = older;
+    });
+  }
+
   /**
    * Brings the reactions up to date and drops removed messages, newest first.
    *

@@ -32,8 +32,8 @@ export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onErro
    */
   everyChange?: boolean;
   /**
-   * Further behind than this many serials, the room may jump to the newest page. By default 1,000, and with
-   * `everyChange` 0, which means never.
+   * Further behind than this many serials, the room may jump to the newest page; 0: never. By default 1,000 with
+   * `messagesMax` and without `everyChange`, and otherwise 0.
    */
   behindMax?: number;
   /** Gets the number of clients that have this room open with this option. Needs the permission `presence`. */
@@ -51,7 +51,7 @@ export class Room<T = unknown> {
   #outdated = false;
   #refreshing = false;
   /** What the application has seen. Undefined while the room is opening. */
-  #shown?: { transcript?: Transcript<T>; revision?: number };
+  #shown?: { transcript?: Transcript<T>; revision?: number; size: number };
   #expiryAtMs = Infinity;
   readonly #expiry = new Timer();
   readonly #loader: RoomLoader<T>;
@@ -169,7 +169,7 @@ export class Room<T = unknown> {
     }
     const { token, onError, onJoin, onLeave, onMessage, onViewers } = this.options;
     const { everyChange = Boolean(onMessage ?? onJoin ?? onLeave) } = this.options;
-    const { behindMax = everyChange ? 0 : BEHIND_MAX_DEFAULT } = this.options;
+    const { behindMax = everyChange || !this.options.messagesMax ? 0 : BEHIND_MAX_DEFAULT } = this.options;
     const options: SummaryOptions<T> = {
       after, token, onError, onJoin, onLeave,
       summaries: { every_change: everyChange, behind_max: behindMax, count_viewers: onViewers !== undefined },
@@ -252,7 +252,10 @@ export class Room<T = unknown> {
     }
     this.#scheduleExpiry(transcript?.soonestExpiry ?? Infinity);
     if (shown?.transcript !== transcript || shown?.revision !== transcript?.revision) {
-      this.#shown = { transcript, revision: transcript?.revision };
+      this.#shown = { transcript, revision: transcript?.revision, size: transcript?.size ?? 0 };
+      if (shown && this.#shown.size < shown.size && this.#loader.isShort) {
+        void this.#retry(() => this.#loader.refill()).then(() => this.#updated());
+      }
       notify(shown && this.options.onUpdate, this);
     }
   }

@@ -6,6 +6,7 @@ import type { SubscribeOptions } from './subscription.js';
 export interface Outline {
   offset: number;
   version?: number;
+  edit_offset?: number;
   appends?: number;
   reactions?: Record<string, number>;
   own?: string[];
@@ -35,6 +36,7 @@ export interface Summary {
   /** With the reactions that have changed, as they were at `totals_offset`. */
   totals?: Outline[];
   totals_offset?: number;
+  expiries?: Outline[];
   own?: OwnChange[];
   viewers?: number;
 }

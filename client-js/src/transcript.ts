@@ -112,15 +112,15 @@ export class Transcript<T> {
     }
   }
 
-  applySummary({ removed = [], totals = [], totals_offset: counted = 0, own = [] }: Summary): void {
+  applySummary({ removed = [], totals = [], totals_offset: counted = 0, own = [], expiries = [] }: Summary): void {
     removed.forEach(({ first, last }) => this.#within(first, last).forEach((serial) => this.#remove(serial)));
     own.forEach((change) => this.applyOwn(change));
-    for (const { offset, reactions: counts = {}, expires_in_ms: expiresInMs } of totals) {
+    for (const { offset, reactions: counts = {} } of totals) {
       this.#react(offset, (reactions) => {
         Object.entries(counts).forEach(([reaction, count]) => reactions.setTotal(reaction, count, counted));
       });
-      this.#expireIn(offset, this.#rows.has(offset) ? expiresInMs : undefined);
     }
+    expiries.forEach(({ offset, expires_in_ms: ms }) => this.#expireIn(offset, this.#rows.has(offset) ? ms : 0));
   }
 
   /**
@@ -142,8 +142,9 @@ export class Transcript<T> {
       Object.assign(row, { reacted: position, reactions: undefined });
       this.#setReactions(row, new Reactions(reactionsOf(outline), position).list);
       this.#expireIn(serial, outline.expires_in_ms);
-      const { version = serial, appends = 0 } = outline;
-      return row.message.version !== version || row.message.appends.length !== appends;
+      const { version = serial, appends = 0, edit_offset: edit } = outline;
+      const { message } = row;
+      return message.version !== version || message.appends.length !== appends || message.editSerial !== edit;
     });
   }
 
@@ -249,7 +250,8 @@ function revised<T>(message: FoldedMessage<T>, event: Message<T>): FoldedMessage
   const keptTags = message.keptTags ?? (message.author?.client ? {} : message.tags);
   const user = event.author?.user ?? '';
   if (event.change?.kind === 'edit') {
-    return { ...message, data, appends: [], version, edited, editor: user, keptTags, tags: { ...keptTags, ...tags } };
+    const text = { data, appends: [], version, edited, editSerial: version };
+    return { ...message, ...text, editor: user, keptTags, tags: { ...keptTags, ...tags } };
   }
   return {
     ...message,

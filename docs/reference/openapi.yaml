@@ -1369,6 +1369,11 @@ components:
           format: int64
           minimum: 0
           description: 'Milliseconds until it expires; 0: never.'
+        edit_offset:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The offset of the last edit; 0 if there is none.
     ClientInfo:
       type: object
       description: Who published, or is there.
@@ -1492,6 +1497,11 @@ components:
           format: int64
           minimum: 0
           description: 'Milliseconds until it expires; 0: never.'
+        edit_offset:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Of the last edit; 0 if there is none.
     ApiUnreadRequest:
       type: object
       description: See skein.client.v1.CountUnreadRequest.
@@ -2209,7 +2219,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/MessageOutline'
-          description: Each has only the reactions that have changed, and the expiry.
+          description: Each has only the reactions that have changed.
         own:
           type: array
           items:
@@ -2222,6 +2232,11 @@ components:
           type: integer
           format: int64
           minimum: 0
+        expiries:
+          type: array
+          items:
+            $ref: '#/components/schemas/MessageOutline'
+          description: Each has only the expiry.
     OffsetRange:
       type: object
       description: Inclusive.

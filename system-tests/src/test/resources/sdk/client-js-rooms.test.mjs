@@ -103,6 +103,43 @@ test('a plain subscriber that joins a summarised room gets every reaction', asyn
   await equalsHistory(room, 'ann');
 });
 
+test('a subscriber that joins a summarised room misses nothing while the subscription restarts', async (t) => {
+  await api.publish('rooms:beside', 'a');
+  const ann = inRooms(t, 'ann', 'ap');
+  await equalsHistory(await ann.openRoom('rooms:beside', { user: 'ann' }), 'ann');
+  await ann.foldedHistory('rooms:beside');
+
+  const seen = [];
+  const subscription = ann.subscribe('rooms:beside', { onMessage: ({ data }) => seen.push(data) });
+  assert.equal(subscription.position?.serial, 1);
+  await api.publish('rooms:beside', 'b');
+
+  await eventually(() => seen.length === 1);
+});
+
+test('deleting an edit restores the text under the appends that followed it', async (t) => {
+  const { serial: target } = await api.publish('rooms:undone', 'harmless', { user: 'bob' });
+  const room = await inRooms(t, 'ann').openRoom('rooms:undone', { user: 'ann' });
+  const edit = await api.change('rooms:undone', { kind: 'edit', target }, { data: 'secret', user: 'bob' });
+  await api.change('rooms:undone', { kind: 'append', target }, { data: ' more', user: 'bob' });
+  await equalsHistory(room, 'ann');
+
+  await api.delete('rooms:undone', edit.serial);
+
+  await eventually(() => room.messages[0].data === 'harmless');
+});
+
+test('messages that spam has pushed out of the window return when it is deleted', async (t) => {
+  await api.publish('rooms:spam', 'real');
+  const room = await inRooms(t, 'ann').openRoom('rooms:spam', { user: 'ann', messagesMax: 4 });
+  const spam = await Promise.all([1, 2, 3, 4].map((data) => api.publish('rooms:spam', data)));
+  await eventually(() => room.messages[0].data !== 'real');
+
+  await Promise.all(spam.map(({ serial }) => api.delete('rooms:spam', serial)));
+
+  await eventually(() => isDeepStrictEqual(room.messages.map(({ data }) => data), ['real']));
+});
+
 test('the viewers of all regions are counted', async (t) => {
   await api.publish('rooms:counted', 'a');
   const counts = [];

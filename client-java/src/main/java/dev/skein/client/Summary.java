@@ -3,7 +3,6 @@ package dev.skein.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -16,6 +15,7 @@ import java.util.OptionalLong;
  * @param totals of the reactions that have changed
  * @param totalsSerial the totals reflect the changes up to here. Ignore them for a page that is not older
  * @param own the user's reactions and last read marker, from any device, in order
+ * @param expiries by serial, how long the new messages with a time to live have left
  * @param viewers if their count has changed: the subscriptions with {@link SummaryOptions#countViewers}, on all nodes
  */
 public record Summary(
@@ -25,15 +25,15 @@ public record Summary(
         List<Totals> totals,
         long totalsSerial,
         List<OwnChange> own,
+        Map<Long, Duration> expiries,
         OptionalLong viewers) {
 
     /**
-     * The present state of one message.
+     * The reactions of one message.
      *
      * @param reactions how many users have each reaction that has changed; 0: none
-     * @param expiresIn empty without a time to live
      */
-    public record Totals(long serial, Map<String, Long> reactions, Optional<Duration> expiresIn) {
+    public record Totals(long serial, Map<String, Long> reactions) {
         public Totals {
             reactions = Map.copyOf(reactions);
         }
@@ -46,5 +46,6 @@ public record Summary(
         removed = List.copyOf(removed);
         totals = List.copyOf(totals);
         own = List.copyOf(own);
+        expiries = Map.copyOf(expiries);
     }
 }

@@ -83,7 +83,7 @@ class ChangesIT {
                 .at("/rpc/data/publications/0");
         assertEquals(
                 json(
-                        "{'data':2,'offset':1,'version':4,'appends':[{'data':3}],'reactions':[{'reaction':'up','count':1,'own':true}],'editor':'ann'}"),
+                        "{'data':2,'offset':1,'version':4,'appends':[{'data':3}],'reactions':[{'reaction':'up','count':1,'own':true}],'editor':'ann','edit_offset':3}"),
                 ((ObjectNode) folded).without(List.of("time", "edited", "info")).toString());
     }
 

@@ -193,7 +193,7 @@ class SummariesIT {
             joins += push.has("join") ? 1 : 0;
         }
         long secondsTouched = 2 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-        assertTrue(joins > 0 && joins <= 2 + 10 * secondsTouched, joins + " joins");
+        assertTrue(joins > 0 && joins <= 2 + 2 * secondsTouched, joins + " joins");
     }
 
     @Test

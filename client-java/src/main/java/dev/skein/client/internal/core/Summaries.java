@@ -4,10 +4,11 @@ import dev.skein.client.Gap;
 import dev.skein.client.Position;
 import dev.skein.client.Summary;
 import dev.skein.client.SummaryOptions;
+import dev.skein.proto.client.v1.MessageExpiry;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** What a subscription asks to have summarised, and who gets the summaries. */
 public record Summaries(SummaryOptions options, Consumer<Summary> listener) {
@@ -34,17 +35,15 @@ public record Summaries(SummaryOptions options, Consumer<Summary> listener) {
                                 Wire.gapCause(gap.getCause())))
                         .toList(),
                 frame.getTotalsList().stream()
-                        .map(totals -> new Summary.Totals(
-                                totals.getSerial(),
-                                totals.getReactionsMap(),
-                                Optional.of(totals.getExpiresInMs())
-                                        .filter(millis -> millis != 0)
-                                        .map(Duration::ofMillis)))
+                        .map(totals -> new Summary.Totals(totals.getSerial(), totals.getReactionsMap()))
                         .toList(),
                 frame.getTotalsSerial(),
                 frame.getOwnList().stream()
                         .map(own -> new Summary.OwnChange(own.getSerial(), Wire.change(own.getChange())))
                         .toList(),
+                frame.getExpiriesList().stream()
+                        .collect(Collectors.toMap(
+                                MessageExpiry::getSerial, expiry -> Duration.ofMillis(expiry.getExpiresInMs()))),
                 frame.getViewers() == 0 ? OptionalLong.empty() : OptionalLong.of(frame.getViewers())));
     }
 }

@@ -203,8 +203,11 @@ final class FoldedReader {
     }
 
     private FoldedMessage.Builder outline(Original original, List<Long> hashes) {
+        long serial = original.message().serial();
+        long content = original.content().serial();
         return FoldedMessage.newBuilder()
-                .setMessage(withOnly(original.message().serial()))
+                .setMessage(withOnly(serial))
+                .setEditSerial(content == serial ? 0 : content)
                 .setVersion(original.version())
                 .addAllReactions(Lists.transform(hashes, hash -> total(original, hash)))
                 .setExpiresInMs(expiresIn(original.expiresMillis()));

@@ -104,6 +104,7 @@ public final class ApiChanges {
         MessageOutline.Builder outline = MessageOutline.newBuilder()
                 .setOffset(serial)
                 .setVersion(message.getVersion() == serial ? 0 : message.getVersion())
+                .setEditOffset(message.getEditSerial())
                 .setAppends(message.getAppendCount() + message.getAppendsCount())
                 .setExpiresInMs(message.getExpiresInMs());
         for (ReactionTotal total : message.getReactionsList()) {
@@ -131,6 +132,7 @@ public final class ApiChanges {
                 Publications.forApi(Publications.of(message.getMessage(), epoch), Codecs.JSON).toBuilder()
                         .setVersion(message.getVersion())
                         .setEdited(message.getEditedMs())
+                        .setEditOffset(message.getEditSerial())
                         .setExpiresInMs(message.getExpiresInMs());
         if (message.hasEditor()) {
             folded.setEditor(message.getEditor());

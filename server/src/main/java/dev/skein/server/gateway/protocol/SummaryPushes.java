@@ -48,8 +48,10 @@ public final class SummaryPushes {
                 .setLast(gap.getLastSerial()));
         summary.getTotalsList().forEach(totals -> written.addTotalsBuilder()
                 .setOffset(totals.getSerial())
-                .putAllReactions(totals.getReactionsMap())
-                .setExpiresInMs(totals.getExpiresInMs()));
+                .putAllReactions(totals.getReactionsMap()));
+        summary.getExpiriesList().forEach(expiry -> written.addExpiriesBuilder()
+                .setOffset(expiry.getSerial())
+                .setExpiresInMs(expiry.getExpiresInMs()));
         summary.getOwnList().forEach(own -> written.addOwnBuilder()
                 .setOffset(own.getSerial())
                 .setKind(ChangeKinds.word(own.getChange().getKind()))

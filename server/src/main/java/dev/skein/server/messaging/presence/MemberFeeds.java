@@ -1,5 +1,7 @@
 package dev.skein.server.messaging.presence;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.ReplicationException;
@@ -9,6 +11,7 @@ import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +32,8 @@ public final class MemberFeeds {
 
     /** Joins and leaves per second for a thinned listener. */
     private static final int THINNED_MAX = 10;
+
+    private static final int THINNED_OF_USER_MAX = 2;
 
     /** Hears who comes and goes. */
     @FunctionalInterface
@@ -124,7 +129,7 @@ public final class MemberFeeds {
         private final Set<Watcher> unthinned = new LinkedHashSet<>();
 
         private long second;
-        private int eventsInSecond;
+        private final Multiset<String> passedInSecond = HashMultiset.create(0);
         private ChannelSource.@Nullable Follow upstream;
         private int attempt;
         private boolean stands;
@@ -221,13 +226,20 @@ public final class MemberFeeds {
 
         private List<PresenceEvent> thinned(List<PresenceEvent> events) {
             long now = TimeUnit.NANOSECONDS.toSeconds(time.nanoTime());
-            eventsInSecond = now == second ? eventsInSecond : 0;
-            second = now;
-            List<PresenceEvent> few = events.stream()
-                    .filter(event -> event.kind() != PresenceEvent.Kind.UPDATED)
-                    .limit(THINNED_MAX - eventsInSecond)
-                    .toList();
-            eventsInSecond += few.size();
+            if (now != second) {
+                second = now;
+                passedInSecond.clear();
+            }
+            List<PresenceEvent> few = new ArrayList<>(0);
+            for (PresenceEvent event : events) {
+                String user = event.member().user();
+                if (event.kind() != PresenceEvent.Kind.UPDATED
+                        && passedInSecond.size() < THINNED_MAX
+                        && passedInSecond.count(user) < THINNED_OF_USER_MAX) {
+                    passedInSecond.add(user);
+                    few.add(event);
+                }
+            }
             return few;
         }
     }

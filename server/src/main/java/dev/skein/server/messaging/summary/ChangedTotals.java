@@ -1,7 +1,6 @@
 package dev.skein.server.messaging.summary;
 
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
@@ -12,11 +11,9 @@ import dev.skein.proto.client.v1.MessageTotals;
 import dev.skein.proto.client.v1.ReactionTotal;
 import dev.skein.proto.client.v1.Summary;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -29,11 +26,15 @@ final class ChangedTotals {
 
     static final int WAITING_MAX = 8_192;
 
-    /** @param reaction empty for a new message with a time to live */
+    /** The same for one user, so that a user in a loop adds little to what every viewer receives. */
+    static final int TAKEN_OF_USER_MAX = 8;
+
     record Total(long serial, String reaction) {}
 
-    /** In the order of their first change, with its user; empty if several users have changed it. */
+    /** In the order of their first change. Each waits for the turn of the least busy user who has changed it. */
     private final Map<Total, String> waiting = new LinkedHashMap<>();
+
+    private final Multiset<String> waitingByUser = HashMultiset.create(0);
 
     boolean isEmpty() {
         return waiting.isEmpty();
@@ -41,20 +42,20 @@ final class ChangedTotals {
 
     /** Returns false if there were too many. Those of the users with the most are then forgotten, at least half. */
     boolean add(Total total, String user) {
-        waiting.merge(total, user, (first, later) -> first.equals(later) ? first : "");
+        String before = waiting.get(total);
+        if (before == null || waitingByUser.count(user) + 1 < waitingByUser.count(before)) {
+            waitingByUser.remove(waiting.put(total, user));
+            waitingByUser.add(user);
+        }
         if (waiting.size() <= WAITING_MAX) {
             return true;
         }
-        Set<String> heaviest = new HashSet<>();
-        int forgotten = 0;
-        for (Multiset.Entry<String> each : Multisets.copyHighestCountFirst(HashMultiset.create(waiting.values()))
-                .entrySet()) {
-            if (forgotten < WAITING_MAX / 2) {
-                heaviest.add(each.getElement());
-                forgotten += each.getCount();
+        for (String heaviest : Multisets.copyHighestCountFirst(waitingByUser).elementSet()) {
+            if (waitingByUser.size() > WAITING_MAX / 2) {
+                waitingByUser.setCount(heaviest, 0);
             }
         }
-        waiting.values().removeIf(heaviest::contains);
+        waiting.values().removeIf(owner -> !waitingByUser.contains(owner));
         return false;
     }
 
@@ -63,14 +64,14 @@ final class ChangedTotals {
         waiting.forEach((total, user) ->
                 byUser.computeIfAbsent(user, first -> new ArrayList<>()).add(total));
         List<Total> taken = new ArrayList<>();
-        for (int turn = 0; taken.size() < TAKEN_MAX && !byUser.isEmpty(); turn++) {
-            for (List<Total> totals : Iterables.limit(byUser.values(), TAKEN_MAX - taken.size())) {
-                taken.add(totals.get(turn));
+        for (int turn = 0; turn < TAKEN_OF_USER_MAX; turn++) {
+            for (List<Total> totals : byUser.values()) {
+                if (turn < totals.size() && taken.size() < TAKEN_MAX) {
+                    taken.add(totals.get(turn));
+                }
             }
-            int served = turn + 1;
-            byUser.values().removeIf(totals -> totals.size() == served);
         }
-        taken.forEach(waiting::remove);
+        taken.forEach(total -> waitingByUser.remove(waiting.remove(total)));
         return taken;
     }
 
@@ -82,7 +83,7 @@ final class ChangedTotals {
         for (Total total : changed) {
             MessageTotals.Builder totals = messages.computeIfAbsent(total.serial, first -> MessageTotals.newBuilder());
             FoldedMessage outline = present.get(total.serial);
-            if (outline != null && !total.reaction.isEmpty()) {
+            if (outline != null) {
                 totals.putReactions(total.reaction, count(outline, total.reaction));
             }
         }
@@ -94,7 +95,7 @@ final class ChangedTotals {
                         .setLastSerial(serial)
                         .setCause(GapCause.GAP_CAUSE_UNSPECIFIED));
             } else {
-                summary.addTotals(totals.setSerial(serial).setExpiresInMs(outline.getExpiresInMs()));
+                summary.addTotals(totals.setSerial(serial));
             }
         });
     }

@@ -11,23 +11,29 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
- * The removals and the users' own changes since the last summary. Beyond a limit it stops collecting, and the affected
- * viewers are told to read their messages again. Guarded by the {@link Summariser} until a {@link Round} takes it.
+ * The removals, expiries and users' own changes since the last summary. Beyond a limit it stops collecting, and the
+ * affected viewers are told to read again. Guarded by the {@link Summariser} until a {@link Round} takes it.
  */
 final class PendingChanges {
     static final int REMOVED_MAX = 64;
     static final int OWN_MAX = 16;
+    static final int EXPIRIES_MAX = 4_096;
     private static final int USERS_MAX = 65_536;
 
     final List<HistoryGap> removed = new ArrayList<>(0);
     final Map<String, List<OwnChange>> own = new HashMap<>();
     final Set<String> outdatedUsers = new HashSet<>();
+
+    /** When new messages expire, by serial. */
+    final Map<Long, Long> expiries = new TreeMap<>();
+
     boolean outdated;
 
     boolean isEmpty() {
-        return !outdated && removed.isEmpty() && own.isEmpty();
+        return !outdated && removed.isEmpty() && own.isEmpty() && expiries.isEmpty();
     }
 
     /** Each trim covers the earlier ones. */
@@ -37,6 +43,14 @@ final class PendingChanges {
         }
         if (removed.size() < REMOVED_MAX) {
             removed.add(gap);
+        } else {
+            outdated = true;
+        }
+    }
+
+    void expires(long serial, long atMillis) {
+        if (expiries.size() < EXPIRIES_MAX) {
+            expiries.put(serial, atMillis);
         } else {
             outdated = true;
         }

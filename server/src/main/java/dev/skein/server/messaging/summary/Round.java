@@ -1,6 +1,5 @@
 package dev.skein.server.messaging.summary;
 
-import dev.skein.proto.client.v1.MessageTotals;
 import dev.skein.proto.client.v1.OwnChange;
 import dev.skein.proto.client.v1.Summary;
 import java.util.List;
@@ -20,22 +19,17 @@ final class Round {
     private final @Nullable SharedSummary withoutTotals;
 
     /** @param totals has the position, the totals, and the messages that turned out to be gone */
-    Round(long number, Summary.Builder totals, PendingChanges changes) {
+    Round(long number, Summary.Builder totals, PendingChanges changes, long nowMillis) {
         this.number = number;
         serial = totals.getPosition().getSerial();
-        summary = totals.setOutdated(changes.outdated)
-                .addAllRemoved(changes.removed)
-                .build();
+        totals.setOutdated(changes.outdated).addAllRemoved(changes.removed);
+        changes.expiries.forEach((message, atMillis) ->
+                totals.addExpiriesBuilder().setSerial(message).setExpiresInMs(Math.max(1, atMillis - nowMillis)));
+        summary = totals.build();
         own = changes.own;
         outdatedUsers = changes.outdatedUsers;
         withTotals = unlessEmpty(summary.toBuilder());
-        Summary.Builder expiries = summary.toBuilder().clearTotals();
-        for (MessageTotals each : summary.getTotalsList()) {
-            if (each.getExpiresInMs() != 0) {
-                expiries.addTotals(each.toBuilder().clearReactions());
-            }
-        }
-        withoutTotals = unlessEmpty(expiries);
+        withoutTotals = unlessEmpty(summary.toBuilder().clearTotals().clearTotalsSerial());
     }
 
     /** For a subscription that gets every change. Null if it has nothing to learn. */
@@ -56,7 +50,8 @@ final class Round {
     }
 
     private static @Nullable SharedSummary unlessEmpty(Summary.Builder summary) {
-        boolean isEmpty = !summary.getOutdated() && summary.getRemovedCount() == 0 && summary.getTotalsCount() == 0;
+        boolean isEmpty = !summary.getOutdated()
+                && summary.getRemovedCount() + summary.getTotalsCount() + summary.getExpiriesCount() == 0;
         return isEmpty ? null : new SharedSummary(summary);
     }
 }

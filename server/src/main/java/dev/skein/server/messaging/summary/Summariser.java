@@ -149,7 +149,7 @@ public final class Summariser {
             }
             PendingChanges missed = new PendingChanges();
             missed.outdated = true;
-            return new Round(lastNumber, atEnd(), missed);
+            return new Round(lastNumber, atEnd(), missed, 0);
         }
     }
 
@@ -162,7 +162,7 @@ public final class Summariser {
         if (ChangeKinds.isReaction(body.getChange().getKind())) {
             change(new Total(body.getChange().getTarget(), body.getChange().getReaction()), user);
         } else if (message.expiresMillis() != Long.MAX_VALUE) {
-            change(new Total(message.serial(), ""), user);
+            changes.expires(message.serial(), message.expiresMillis());
         }
     }
 
@@ -240,7 +240,7 @@ public final class Summariser {
                 if (rounds.size() == ROUNDS_MAX) {
                     rounds.remove(0);
                 }
-                rounds.add(new Round(lastNumber + 1, draft.summary, draft.changes));
+                rounds.add(new Round(lastNumber + 1, draft.summary, draft.changes, time.wallMillis()));
                 lastNumber = lastNumber + 1;
             }
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
@@ -88,23 +89,24 @@ class SummariserTest {
     }
 
     @Test
-    void oneUsersManyReactionsDoNotDelayAnothers() {
+    void twoUsersWithManyReactionsDoNotDelayThoseOfOthers() {
         for (int target = 1; target <= 10 * ChangedTotals.TAKEN_MAX; target++) {
             react("eve", target, "spam");
+            react("mal", target, "spam");
         }
-        react("bob", 999, "up");
+        List.of("eve", "bob", "cy", "mal").forEach(user -> react(user, 999, "up"));
         loop.run();
 
         Summary first = takeAll(ann).get(0);
-        assertEquals(ChangedTotals.TAKEN_MAX, first.getTotalsCount());
-        assertEquals(999, first.getTotals(ChangedTotals.TAKEN_MAX - 1).getSerial());
+        assertEquals(2 * ChangedTotals.TAKEN_OF_USER_MAX + 1, first.getTotalsCount());
+        assertEquals(999, first.getTotals(2 * ChangedTotals.TAKEN_OF_USER_MAX).getSerial());
         assertFalse(first.getOutdated());
     }
 
     @Test
     void aUserInALoopMakesOthersReadAgainOnlyRarely() {
         react("bob", 999, "up");
-        for (int name = 0; name < 3 * ChangedTotals.WAITING_MAX; name++) {
+        for (int name = 0; name < 3 * ChangedTotals.WAITING_MAX + 100; name++) {
             react("eve", 1, "r" + name);
         }
         loop.run();
@@ -119,6 +121,20 @@ class SummariserTest {
         }
 
         assertEquals(1, outdated);
+    }
+
+    @Test
+    void aBurstOfExpiringMessagesIsReportedAtOnceAndNeedsNoRead() {
+        for (int i = 0; i < 1_000; i++) {
+            TailMessage message = new TailMessage(++last, 0, false, ByteString.EMPTY, loop.wallMillis() + 700);
+            summariser.appended(new TailBatch("chat:a", EPOCH, List.of(message)));
+        }
+        loop.run();
+
+        Summary first = takeAll(ann).get(0);
+        assertEquals(1_000, first.getExpiriesCount());
+        assertEquals(700, first.getExpiries(999).getExpiresInMs());
+        assertEquals(List.of(), reads);
     }
 
     @Test
