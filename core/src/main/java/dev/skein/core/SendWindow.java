@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * #QUEUE_NANOS}. Without this limit, heartbeats and votes would wait behind socket and router buffers, which hold
  * seconds of data on a slow link.
  *
- * <p>The writer follows each quarter of the window with a probe, which the peer answers at once. The response
+ * <p>The writer follows each quarter of the window, or less, with a probe, which the peer answers at once. The response
  * acknowledges everything before the probe, and the bytes ahead of it divided by its round trip are the link's rate.
  *
  * <p>A longer route looks like a queue, and would keep the window small. So when the first probe of a burst is late,
@@ -30,6 +30,12 @@ public final class SendWindow {
     private static final int ROOM_BYTES_MIN = 1 << 10;
 
     private static final int PROBES_PER_WINDOW = 4;
+
+    /**
+     * A link that lets a burst through makes the window too large. The peer must still respond before the link counts
+     * as silent, and this takes a second at 1 Mbit/s.
+     */
+    static final int BYTES_PER_PROBE_MAX = 128 << 10;
 
     /** A window that has needed no probe for this long is larger than the traffic, and the link may have slowed. */
     static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -65,7 +71,11 @@ public final class SendWindow {
             return probes.isEmpty() ? ROOM_BYTES_MIN : 0;
         }
         long free = bytes - (sent - acknowledged);
-        return free < ROOM_BYTES_MIN ? 0 : (int) Math.min(free, bytes / PROBES_PER_WINDOW);
+        return free < ROOM_BYTES_MIN ? 0 : (int) Math.min(free, bytesPerProbe());
+    }
+
+    private int bytesPerProbe() {
+        return Math.min(BYTES_PER_PROBE_MAX, bytes / PROBES_PER_WINDOW);
     }
 
     /** The bytes since the last probe were so few that they count as arrived. */
@@ -92,7 +102,7 @@ public final class SendWindow {
         boolean fills = sent > probed && bytes - (sent - acknowledged) < ROOM_BYTES_MIN;
         if (draining && probes.isEmpty()) {
             draining = false;
-        } else if (!fills && sent - probed < bytes / PROBES_PER_WINDOW) {
+        } else if (!fills && sent - probed < bytesPerProbe()) {
             return false;
         }
         // Earlier messages that left without a probe between them may have arrived long ago.

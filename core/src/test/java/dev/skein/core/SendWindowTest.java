@@ -68,6 +68,15 @@ class SendWindowTest {
     }
 
     @Test
+    void aLargeWindowStillProbesOften() {
+        run(100_000_000, 1, 1_000);
+        responses.forEach(response -> window.acknowledge(now));
+
+        assertEquals(SendWindow.BYTES_PER_PROBE_MAX, window.room(now));
+        assertTrue(window.send(SendWindow.BYTES_PER_PROBE_MAX, 1, now));
+    }
+
+    @Test
     void aTrickleDoesNotMakeASlowLinkLookFast() {
         int before = window.room(now);
         for (int i = 1; i <= 10_000; i++) {
