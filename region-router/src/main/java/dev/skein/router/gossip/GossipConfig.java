@@ -32,6 +32,16 @@ public record GossipConfig(
     /** Members of a cluster: digests of all of them travel with every exchange. Reached: new members are refused. */
     public static final int MEMBERS_MAX = 1_024;
 
+    private static final int MEMBERS_PER_SLOW_INTERVAL = 100;
+
+    /**
+     * Each change of a node's figures is sent to every member. Larger clusters therefore report them after so many of
+     * the usual intervals, which keeps the bytes per node constant.
+     */
+    public static int slowIntervals(int members) {
+        return 1 + Math.max(0, members - 1) / MEMBERS_PER_SLOW_INTERVAL;
+    }
+
     public GossipConfig {
         checkPositive("intraRegionInterval", intraRegionInterval);
         checkPositive("interRegionInterval", interRegionInterval);

@@ -237,7 +237,7 @@ public final class GossipCore {
     private void beat(long nowNanos) {
         SelfFacts now = facts.get();
         ownClusterId = now.clusterId();
-        self.beat(now, rtts.measured(), table.suspects(), nowNanos);
+        self.beat(now, rtts.measured(), table.suspects(), 1 + table.size(), nowNanos);
         if (self.record().getFactsVersion() == self.record().getVersion()) {
             informed.clear();
         }

@@ -122,6 +122,11 @@ final class MemberTable {
         members.values().forEach(member -> member.excuse(nanos));
     }
 
+    /** Without this node. */
+    int size() {
+        return members.size();
+    }
+
     /** Members whose heartbeat this node has lost. */
     List<String> suspects() {
         List<String> suspects = new ArrayList<>();

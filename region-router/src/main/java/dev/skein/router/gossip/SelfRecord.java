@@ -39,11 +39,13 @@ final class SelfRecord {
     }
 
     /** One heartbeat. */
-    void beat(SelfFacts facts, List<MeasuredRtt> rtts, Collection<String> suspects, long nowNanos) {
+    void beat(SelfFacts facts, List<MeasuredRtt> rtts, Collection<String> suspects, int members, long nowNanos) {
         long version = record.getVersion() + 1;
         MemberRecord newUrgent = urgentFacts(facts.said(), suspects);
         MemberRecord newSlow = slowFacts(facts.said(), rtts);
-        boolean changed = version == 1 || !newUrgent.equals(urgent) || isDue(newSlow, nowNanos - slowSinceNanos);
+        boolean changed = version == 1
+                || !newUrgent.equals(urgent)
+                || isDue(newSlow, (nowNanos - slowSinceNanos) / GossipConfig.slowIntervals(members));
         if (!changed) {
             record = record.toBuilder().setVersion(version).build();
             return;

@@ -199,7 +199,7 @@ class GossipSimulationTest {
                 new SelfIdentity("eu-e", "eu", "a", GossipWorld.address("eu-e"), GossipWorld.address("eu-e"), false),
                 world.wallMillis() + 3_600_000,
                 Duration.ofSeconds(1));
-        future.beat(SelfFacts.idle("cluster-1"), List.of(), List.of(), world.nanoTime());
+        future.beat(SelfFacts.idle("cluster-1"), List.of(), List.of(), 3, world.nanoTime());
         world.node("us-a").core.onRequest(Requests.from(future.record()), world.nanoTime());
         world.run(SETTLED);
         assertEquals(Verdict.DEAD, world.node("ap-a").verdictOn("eu-e"));

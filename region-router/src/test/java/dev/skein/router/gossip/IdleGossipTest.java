@@ -7,9 +7,13 @@ import dev.skein.proto.gossip.v1.ExchangeRequest;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.gossip.v1.ReplicaSummary;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Facts that have not really changed are not sent again. */
 class IdleGossipTest {
@@ -63,6 +67,25 @@ class IdleGossipTest {
 
         assertEquals(1, known().getReplicasCount());
         assertEquals(0, exchange(caller, restarted).getSelf().getReplicasCount());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 60", "100, 60", "300, 20"})
+    void aLargeClusterSendsChangedIndexesLessOftenAndANewLeaderAtOnce(int members, int perMinute) {
+        SelfRecord self =
+                new SelfRecord(new SelfIdentity("n", "us", "a", "n:1", "n:2", false), 1, Duration.ofSeconds(1));
+        Set<Long> sent = new HashSet<>();
+        MemberRecord.Builder facts = MemberRecord.newBuilder();
+        for (int second = 0; second < 60; second++) {
+            facts.clearReplicas().addReplicasBuilder().setGroup("g").setLastIndex(second);
+            self.beat(new SelfFacts("c", facts.build()), List.of(), List.of(), members, second * 1_000_000_000L);
+            sent.add(self.record().getFactsVersion());
+        }
+        assertEquals(perMinute, sent.size());
+
+        facts.addShardsLedBuilder().setGroup("g").setTerm(2);
+        self.beat(new SelfFacts("c", facts.build()), List.of(), List.of(), members, 59_001_000_000L);
+        assertEquals(1, self.record().getShardsLedCount());
     }
 
     private ExchangeRequest exchange(GossipCore caller, GossipCore callee) {

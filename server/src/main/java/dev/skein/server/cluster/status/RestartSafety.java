@@ -45,7 +45,7 @@ record RestartSafety(Snapshot snapshot, String controlGroup) {
                 .filter(group -> Placement.isOn(group.placement, node)
                         && snapshot.leader(group.name).isPresent())
                 .filter(group -> !snapshot.hasEverything(group.name, node)
-                        || snapshot.status(group.name, node, true).getLag() > Snapshot.CAUGHT_UP_ENTRIES)
+                        || snapshot.status(group.name, node, true).getLag() > snapshot.caughtUpEntries())
                 .count();
         return behind == 0 ? "" : "replicas behind their leader: " + behind;
     }

@@ -9,6 +9,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
+import dev.skein.router.gossip.GossipConfig;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -165,8 +166,13 @@ final class Snapshot {
         return leader(group)
                 .map(Map.Entry::getValue)
                 .map(leader -> replica.getLastIndex() + 1 >= leader.getFirstIndex()
-                        && leader.getCommittedIndex() - replica.getLastIndex() <= CAUGHT_UP_ENTRIES)
+                        && leader.getCommittedIndex() - replica.getLastIndex() <= caughtUpEntries())
                 .orElse(true);
+    }
+
+    /** In a large cluster, members' figures are older. */
+    long caughtUpEntries() {
+        return CAUGHT_UP_ENTRIES * GossipConfig.slowIntervals(members.size());
     }
 
     private long committedAtLeader(String group, ReplicaSummary otherwise) {
