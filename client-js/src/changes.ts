@@ -1,4 +1,4 @@
-import { check } from './errors.js';
+import { check, type SkeinError, toError } from './errors.js';
 import {
   type ChangeKind, type Message, type Page, type Position, toMessage, toPosition, type WireMessage, type WirePosition,
 } from './messages.js';
@@ -59,6 +59,8 @@ export interface Unread {
   more: boolean;
   /** The end of the channel when it was counted. */
   position: Position;
+  /** Why this channel was not counted, such as a missing permission. The numbers are then 0. */
+  error?: SkeinError;
 }
 
 interface WireFolded extends WireMessage {
@@ -79,7 +81,7 @@ export interface WireFoldedPage extends WirePosition {
 }
 
 export interface WireUnread {
-  counts: (WirePosition & { channel: string; read?: number; unread?: number; more?: boolean })[];
+  counts: (WirePosition & { channel: string; read?: number; unread?: number; more?: boolean; error?: object })[];
 }
 
 const TEXT_LENGTH_MAX = 64;
@@ -117,6 +119,6 @@ export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
 }
 
 export function toUnread({ counts }: WireUnread): Unread[] {
-  return counts.map(({ channel, read = 0, unread = 0, more = false, ...end }) => (
-    { channel, read, count: unread, more, position: toPosition(end) }));
+  return counts.map(({ channel, read = 0, unread = 0, more = false, error, ...end }) => (
+    { channel, read, count: unread, more, position: toPosition(end), ...(error && { error: toError(error) }) }));
 }

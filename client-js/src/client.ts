@@ -156,7 +156,7 @@ export class Skein {
     const known = channels.map((channel) => this.#knownSerial(channel));
     const request = { channels, local: !consistent };
     const counts = toUnread(await this.#read(channels, (open) => open.call<WireUnread>('skein.unread', request)));
-    const isBehind = counts.some(({ position }, i) => position.serial < (known[i] ?? 0));
+    const isBehind = counts.some(({ position, error }, i) => !error && position.serial < (known[i] ?? 0));
     return isBehind && !consistent ? this.unread(channels, { consistent: true }) : counts;
   }
 

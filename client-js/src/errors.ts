@@ -17,6 +17,7 @@ export const ErrorCode = {
   notAuthor: 193,
   versionConflict: 194,
   tooManyChanges: 195,
+  slowMode: 196,
   /** Also when the user has changed. */
   invalidToken: 3500,
 } as const;
@@ -28,16 +29,26 @@ export class SkeinError extends Error {
   readonly temporary: boolean;
   /** The request may have taken effect. If false, it never will. */
   readonly outcomeUnknown: boolean;
+  /** After a rate limit or slow mode: how long to wait before a retry. */
+  readonly retryAfterMs?: number;
 
   constructor(
     readonly code: number,
     message: string,
-    flags: { temporary?: boolean; outcomeUnknown?: boolean } = {},
+    flags: { temporary?: boolean; outcomeUnknown?: boolean; retryAfterMs?: number } = {},
   ) {
     super(message);
     this.temporary = flags.temporary ?? false;
     this.outcomeUnknown = flags.outcomeUnknown ?? false;
+    this.retryAfterMs = flags.retryAfterMs;
   }
+}
+
+interface WireError {
+  code?: unknown;
+  message?: string;
+  temporary?: boolean;
+  retry_after_ms?: number;
 }
 
 /** Converts an error of the protocol. Codes below 100 are the SDK's own, and mean that no response came. */
@@ -45,13 +56,13 @@ export function toError(failure: unknown): SkeinError {
   if (failure instanceof SkeinError) {
     return failure;
   }
-  const { code, message, temporary } = Object(failure) as { code?: unknown; message?: string; temporary?: boolean };
+  const { code, message, temporary, retry_after_ms: retryAfterMs } = Object(failure) as WireError;
   const isKnown = typeof code === 'number' && (code >= ErrorCode.internal || code === ErrorCode.timeout);
   const known = isKnown ? code : ErrorCode.connectionLost;
   const outcomeUnknown = known <= ErrorCode.internal;
   // The gateway keeps a connection for a while after its token has expired, and a refresh may still come.
   const passes = outcomeUnknown || known === ErrorCode.tooManyRequests || known === ErrorCode.tokenExpired;
-  const flags = { temporary: passes || temporary === true, outcomeUnknown };
+  const flags = { temporary: passes || temporary === true, outcomeUnknown, retryAfterMs };
   return new SkeinError(known, message ?? String(failure), flags);
 }
 

@@ -10,12 +10,15 @@ const RETRY_MS_MAX = 2_000;
 /** A quota saves up only 250 ms of its rate, so a longer pause loses some. The retries cover one message a second. */
 const THROTTLED_RETRY_MS_MAX = 200;
 const THROTTLED_RETRIES = 10;
+/** For how long a request may be on its way after its message's deadline. */
+const IN_TRANSIT_SECONDS = 60;
 
 /** A message as it is stored until its outcome is known. */
 export interface StoredMessage {
   channel: string;
   data: unknown;
   change?: Change;
+  /** Empty for a read marker. */
   producer: string;
   sequence: number;
   deadlineMs: number;
@@ -48,19 +51,23 @@ export interface LaneOwner {
   save(): void;
   /** Whether another page may send them too: a duplicated tab, or the next page while this one is suspended. */
   readonly shared: boolean;
+  /** For how long a message is sent again. */
+  readonly timeoutMs: number;
 }
 
 /**
  * One channel's unanswered messages, in order. The shard takes each sequence once, and only after the one before it,
  * so a resend can neither duplicate nor overtake. A message that fails leaves a gap in the sequences, and those behind
- * it continue under a new producer.
+ * it continue under a new producer. Read markers can be repeated without harm, so their lane has no producer.
  */
 export class Lane {
   readonly entries: Entry[] = [];
   /** Of the last receipt. */
   lastSerial = 0;
   readonly #timer = new Timer();
-  #producer = randomId();
+  #producer = '';
+  /** The deadline of the last message that the shard has taken. Later messages get a new producer. */
+  #producerEndMs = 0;
   #sequence = 0;
   /** Of the first entries. */
   #attempts: Attempt[] = [];
@@ -72,10 +79,15 @@ export class Lane {
   constructor(
     private readonly channel: string,
     private readonly owner: LaneOwner,
+    private readonly numbered: boolean,
   ) {}
 
-  add(data: unknown, deadlineMs: number, change?: Change): Promise<Receipt> {
+  add(data: unknown, change?: Change): Promise<Receipt> {
+    if (this.entries.every(({ restored = false }) => restored) && Date.now() >= this.#producerEndMs) {
+      this.#renumber(this.entries.length);
+    }
     const receipt = new Deferred<Receipt>();
+    const deadlineMs = Date.now() + this.owner.timeoutMs;
     const message = { channel: this.channel, data, change, deadlineMs, ...this.#nextNumber() };
     this.entries.push({ message, receipt, inDoubt: false });
     this.owner.save();
@@ -130,7 +142,7 @@ export class Lane {
       const attempt: Attempt = { entry, bytes: sizeOf(data), pipelined: entry.message !== first };
       bytes += attempt.bytes;
       this.#attempts.push(attempt);
-      void send({ channel, data, change, producer, sequence, confirmed: first.sequence - 1 })
+      void send({ channel, data, change, ...(this.numbered && { producer, sequence, confirmed: first.sequence - 1 }) })
         .then(toReceipt, toError)
         .then((outcome) => this.#answered(attempt, outcome));
     }
@@ -144,10 +156,10 @@ export class Lane {
     }
     for (let outcome: Attempt['outcome'] = result; outcome; outcome = this.#attempts.at(0)?.outcome) {
       if (!(outcome instanceof SkeinError)) {
-        this.entries.shift()?.receipt.resolve(outcome);
+        this.#shiftTaken()?.receipt.resolve(outcome);
         this.lastSerial = Math.max(outcome.serial, outcome.duplicate || !outcome.serial ? this.lastSerial : 0);
       } else if (usesSequence(outcome)) {
-        this.entries.shift()?.receipt.reject(outcome);
+        this.#shiftTaken()?.receipt.reject(outcome);
       } else {
         this.#refused(outcome);
         return;
@@ -158,6 +170,14 @@ export class Lane {
     }
     this.owner.save();
     this.resume();
+  }
+
+  #shiftTaken(): Entry | undefined {
+    const entry = this.entries.shift();
+    if (entry?.message.producer === this.#producer) {
+      this.#producerEndMs = entry.message.deadlineMs;
+    }
+    return entry;
   }
 
   #abandonAttempts(): void {
@@ -190,7 +210,7 @@ export class Lane {
     this.#backingOff = true;
     const throttled = error.code === ErrorCode.tooManyRequests && this.#failures < THROTTLED_RETRIES;
     const delayMs = backoffMs(this.#failures++, throttled ? THROTTLED_RETRY_MS_MAX : RETRY_MS_MAX);
-    this.#timer.set(delayMs, () => this.resume());
+    this.#timer.set(Math.max(delayMs, error.retryAfterMs ?? 0), () => this.resume());
   }
 
   #awaitsSubscription({ code }: SkeinError): boolean {
@@ -209,7 +229,9 @@ export class Lane {
   }
 
   #renumber(from: number): void {
-    this.#producer = randomId();
+    // A message joins a producer for up to one timeout after the last one that was taken, and is retried for another.
+    const keepSeconds = Math.ceil(this.owner.timeoutMs / 500) + IN_TRANSIT_SECONDS;
+    this.#producer = this.numbered ? `${randomId()};keep=${keepSeconds}` : '';
     this.#sequence = 0;
     for (const entry of this.entries.slice(from)) {
       Object.assign(entry.message, this.#nextNumber());
@@ -227,6 +249,6 @@ function usesSequence({ code }: SkeinError): boolean {
   return code >= ErrorCode.targetNotFound && code <= ErrorCode.tooManyChanges;
 }
 
-function fail(entry: Entry, { code, message }: SkeinError): void {
-  entry.receipt.reject(new SkeinError(code, message, { outcomeUnknown: entry.inDoubt }));
+function fail(entry: Entry, { code, message, retryAfterMs }: SkeinError): void {
+  entry.receipt.reject(new SkeinError(code, message, { outcomeUnknown: entry.inDoubt, retryAfterMs }));
 }

@@ -5,7 +5,7 @@ import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js'
 import type { Receipt } from './messages.js';
 
 const PENDING_MAX = 10_000;
-/** Idle lanes are kept because each new producer costs its shard some rows for a week. */
+/** Idle lanes are kept because each new producer costs its shard some rows. */
 const LANES_KEPT = 2_048;
 /** Well within the seven days for which a shard remembers a producer. */
 const TIMEOUT_MS_MAX = 86_400_000;
@@ -33,7 +33,7 @@ export interface PendingMessage {
 /** The unanswered messages of all channels, the user who wrote them, and their stored copy. */
 export class Outbox implements LaneOwner {
   readonly #lanes = new Map<string, Lane>();
-  readonly #timeoutMs: number;
+  readonly timeoutMs: number;
   readonly #storage;
   readonly #label: string;
   readonly #key: string;
@@ -50,7 +50,7 @@ export class Outbox implements LaneOwner {
     const inRange = publishTimeoutMs > 0 && publishTimeoutMs <= TIMEOUT_MS_MAX;
     check(inRange, 'publishTimeoutMs', publishTimeoutMs, `1 to ${TIMEOUT_MS_MAX}`);
     check(!outbox || typeof outbox.user === 'string', 'outbox.user', outbox?.user, 'the name of the signed-in user');
-    this.#timeoutMs = publishTimeoutMs;
+    this.timeoutMs = publishTimeoutMs;
     this.#storage = outbox?.storage;
     this.#label = outbox?.user ?? '';
     this.#key = `skein.outbox.1:${this.#label}`;
@@ -72,7 +72,7 @@ export class Outbox implements LaneOwner {
     const messages = parse(this.#storage?.getItem(this.#key) ?? '[]');
     const hasMessages = messages.some(({ deadlineMs }) => deadlineMs > Date.now());
     this.#binding.restore(this.#storage?.getItem(this.#userKey) ?? '{}', this.#label, hasMessages);
-    messages.forEach((message) => this.#lane(message.channel).restore(message));
+    messages.forEach((message) => this.#lane(message.channel, message.producer !== '').restore(message));
   }
 
   presume(subject: string | undefined): void {
@@ -97,7 +97,7 @@ export class Outbox implements LaneOwner {
     if (count > PENDING_MAX) {
       throw new SkeinError(ErrorCode.limitExceeded, `unanswered messages: ${count} (expected: at most ${PENDING_MAX})`);
     }
-    return this.#lane(channel).add(data, Date.now() + this.#timeoutMs, change);
+    return this.#lane(channel, change?.kind !== 'read').add(data, change);
   }
 
   pending(): PendingMessage[] {
@@ -111,11 +111,11 @@ export class Outbox implements LaneOwner {
 
   /** The serial of this client's last message in a channel; 0 if there is none. */
   lastSerial(channel: string): number {
-    return this.#lanes.get(channel)?.lastSerial ?? 0;
+    return Math.max(0, ...this.#lanesOf(channel).map((lane) => lane.lastSerial));
   }
 
   resume(channel: string): void {
-    this.#lanes.get(channel)?.resume();
+    this.#lanesOf(channel).forEach((lane) => lane.resume());
   }
 
   resumeAll(): void {
@@ -149,9 +149,14 @@ export class Outbox implements LaneOwner {
     return [...this.#lanes.values()].flatMap((lane) => lane.entries);
   }
 
-  #lane(channel: string): Lane {
-    const lane = this.#lanes.get(channel) ?? new Lane(channel, this);
-    this.#lanes.delete(channel);
+  #lanesOf(channel: string): Lane[] {
+    return [true, false].flatMap((numbered) => this.#lanes.get(laneKey(channel, numbered)) ?? []);
+  }
+
+  #lane(channel: string, numbered: boolean): Lane {
+    const key = laneKey(channel, numbered);
+    const lane = this.#lanes.get(key) ?? new Lane(channel, this, numbered);
+    this.#lanes.delete(key);
     for (const [oldest, { entries }] of this.#lanes) {
       if (this.#lanes.size < LANES_KEPT) {
         break;
@@ -160,9 +165,13 @@ export class Outbox implements LaneOwner {
         this.#lanes.delete(oldest);
       }
     }
-    this.#lanes.set(channel, lane);
+    this.#lanes.set(key, lane);
     return lane;
   }
+}
+
+function laneKey(channel: string, numbered: boolean): string {
+  return `${Number(numbered)}${channel}`;
 }
 
 function parse(json: string): StoredMessage[] {

@@ -3,6 +3,7 @@ import type { Change, FoldedMessage } from './changes.js';
 import type { Skein } from './client.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import type { Message, Position, Receipt } from './messages.js';
+import { ReadMarker } from './read-marker.js';
 import { RoomLoader, type RoomReads } from './room-loader.js';
 import type { SubscribeOptions, Subscription } from './subscription.js';
 import type { Summary, SummaryOptions } from './summary.js';
@@ -12,6 +13,8 @@ const BEHIND_MAX_DEFAULT = 1_000;
 const RETRY_MS_MAX = 5_000;
 /** `setTimeout` fires at once beyond about 25 days. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
+/** The server may store such a reaction in another spelling, with or without U+FE0F. */
+const MAY_BE_NORMALIZED = /\uFE0F|\u20E3|(?!\p{Emoji_Presentation})\p{Extended_Pictographic}/u;
 
 export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onError' | 'onJoin' | 'onLeave'> {
   /** The signed-in user, to recognise their reactions and read marker from any device. */
@@ -55,6 +58,7 @@ export class Room<T = unknown> {
   #expiryAtMs = Infinity;
   readonly #expiry = new Timer();
   readonly #loader: RoomLoader<T>;
+  readonly #marker = new ReadMarker((target) => this.#change({ kind: 'read', target }));
   readonly #closing = new Deferred<never>();
   readonly #abort = () => this.close();
 
@@ -128,14 +132,15 @@ export class Room<T = unknown> {
     return this.#change({ kind: 'react', target, reaction });
   }
 
-  unreact(target: number, reaction: string): Promise<Receipt> {
-    return this.#change({ kind: 'unreact', target, reaction });
+  /** With `moderator`, it removes the reaction for all users. */
+  unreact(target: number, reaction: string, options?: Pick<Change, 'moderator'>): Promise<Receipt> {
+    return this.#change({ ...options, kind: 'unreact', target, reaction });
   }
 
-  /** Marks a message and all before it as read; by default the last. */
+  /** Marks a message and all before it as read; by default the last. It waits out a marker interval. */
   async markRead(target = this.messages.at(-1)?.serial ?? 0): Promise<void> {
     if (target > this.read) {
-      await this.#change({ kind: 'read', target });
+      await this.#marker.advance(target);
     }
   }
 
@@ -275,7 +280,7 @@ export class Room<T = unknown> {
   async #change(change: Change, data?: T): Promise<Receipt> {
     const epoch = (this.#resets === 0 ? this.#subscription?.position?.epoch : undefined) ?? this.#loader.epoch;
     const receipt = await this.skein.change(this.channel, { ...change, epoch }, data);
-    if (receipt.epoch === epoch) {
+    if (receipt.epoch === epoch && !MAY_BE_NORMALIZED.test(change.reaction ?? '')) {
       // The user sees their own reaction without waiting for the next summary.
       this.#update((transcript) => transcript.applyOwn({ ...change, offset: receipt.serial }));
     }

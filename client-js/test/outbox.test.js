@@ -206,3 +206,41 @@ test('a queue reaches the rate of a quota', async ({ mock }) => {
 
   assert.ok(shard.log.length >= 60, `${shard.log.length} messages in a minute`);
 });
+
+test('read markers use no producer, and leave no gap in the sequences', async () => {
+  const sent = [];
+  const outbox = open(async (request) => ({ offset: sent.push(request), epoch: 'e', time: 1 }));
+  await outbox.add('room', 'a');
+  await outbox.add('room', undefined, { kind: 'read', target: 1 });
+  await outbox.add('room', 'b');
+
+  assert.deepEqual(sent.map(({ sequence }) => sequence), [1, undefined, 2]);
+  assert.equal(sent[1].producer, undefined);
+  assert.equal(outbox.lastSerial('room'), 3);
+});
+
+test('a producer is replaced long before the shard may forget it', async ({ mock }) => {
+  mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const shard = new Shard();
+  const outbox = open(async (request) => shard.take(request));
+  for (const pauseMs of [0, 299_000, 299_000, 301_000]) {
+    mock.timers.tick(pauseMs);
+    await outbox.add('room', pauseMs + shard.log.length);
+  }
+
+  assert.deepEqual([...shard.producers.values()], [[1, 2, 3], [4]]);
+  assert.match([...shard.producers.keys()][0], /;keep=660$/);
+});
+
+test('a rate limit is waited out, and slow mode is reported', async ({ mock }) => {
+  mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const refusals = [{ code: 111, retry_after_ms: 5_000 }, { code: 196, retry_after_ms: 700 }];
+  const outcome = open(() => Promise.reject(refusals.shift())).add('room', 'a').catch((error) => error);
+  await turn();
+  mock.timers.tick(4_999);
+  assert.equal(refusals.length, 1);
+
+  mock.timers.tick(1);
+  const { code, retryAfterMs } = await outcome;
+  assert.deepEqual([code, retryAfterMs], [196, 700]);
+});
