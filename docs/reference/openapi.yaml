@@ -1218,6 +1218,12 @@ components:
         temporary:
           type: boolean
           description: It may be tried again.
+        retry_after_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'Skein''s addition, for a rate limit or slow mode: the milliseconds
+            after which a retry can succeed.'
     ApiBroadcastRequest:
       type: object
       description: Publishes the same to several channels.
@@ -1546,6 +1552,10 @@ components:
           description: The end of the channel when it was counted.
         epoch:
           type: string
+        error:
+          $ref: '#/components/schemas/Error'
+          description: Why this channel was not counted. If none can be, the call
+            fails instead.
     PresenceRequest:
       type: object
       description: Asks who is there.

@@ -5,7 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { allow, api, connect, eventually, follow, signer } from './client-js-setup.mjs';
 
 const inRooms = (t, user, region = 'us') => connect(t, user, {
-  region, token: () => signer.connectionToken({ user, allow: { 'rooms:*': allow['default:*'] } }),
+  region,
+  token: () => signer.connectionToken({ user, allow: { 'rooms:*': allow['default:*'], 'live:*': allow['default:*'] } }),
 });
 
 const visible = (messages) => messages.map(({ serial, data, appends, version, reactions }) => (
@@ -150,4 +151,55 @@ test('the viewers of all regions are counted', async (t) => {
   rooms[2].close();
 
   await eventually(() => counts[0] === 2 && counts[1] === 2);
+});
+
+test('slow mode holds across regions, and says for how long', async (t) => {
+  await inRooms(t, 'ann').publish('live:slow', 'first');
+
+  const { code, retryAfterMs, outcomeUnknown } = await inRooms(t, 'ann', 'ap').publish('live:slow', 'second')
+    .catch((error) => error);
+
+  assert.deepEqual([code, retryAfterMs > 3_000_000, outcomeUnknown], [196, true, false]);
+});
+
+test('a reader who marks every message as read leaves one marker', async (t) => {
+  const room = await inRooms(t, 'ann', 'eu').openRoom('live:markers', { user: 'ann' });
+  const marked = [];
+  for (let data = 0; data < 10; data++) {
+    marked.push(room.markRead((await api.publish('live:markers', data)).serial));
+  }
+  await Promise.all(marked);
+
+  const { messages } = await api.history('live:markers');
+  assert.deepEqual(messages.filter(({ change }) => change).map(({ change }) => change.target), [room.read]);
+  assert.equal((await api.unread('ann', ['live:markers']))[0].count, 0);
+});
+
+test('rooms follow a normalised reaction, and its removal by a moderator', async (t) => {
+  const { serial: target } = await api.publish('live:emoji', 'a');
+  const ann = await inRooms(t, 'ann').openRoom('live:emoji', { user: 'ann' });
+  const bob = await inRooms(t, 'bob', 'eu').openRoom('live:emoji', { user: 'bob', everyChange: true });
+  await Promise.all([ann.react(target, '\u2764'), bob.react(target, '\u2764\uFE0F')]);
+  await Promise.all([equalsHistory(ann, 'ann'), equalsHistory(bob, 'bob')]);
+  assert.deepEqual(ann.messages[0].reactions, [{ reaction: '\u2764\uFE0F', count: 2, own: true }]);
+
+  await api.change('live:emoji', { kind: 'unreact', target, reaction: '\u2764\uFE0F', moderator: true });
+
+  await eventually(() => [ann, bob].every(({ messages }) => messages[0].reactions.length === 0));
+});
+
+test('typing that bypasses the log reaches every region', async (t) => {
+  await api.publish('live:typing', 'a');
+  const seen = await Promise.all(['eu', 'ap'].map((region) => follow(inRooms(t, 'bob', region), 'live:typing')));
+  const ann = inRooms(t, 'ann');
+
+  await eventually(async () => (await ann.publishEphemeral('live:typing', 1)) && seen.every(({ length }) => length));
+});
+
+test('a room that may not be read fails only its own unread count', async (t) => {
+  await api.publish('rooms:unread', 'a');
+
+  const counts = await inRooms(t, 'ann').unread(['default:denied', 'rooms:unread']);
+
+  assert.deepEqual(counts.map(({ count, error }) => [count, error?.code]), [[0, 103], [1, undefined]]);
 });

@@ -66,7 +66,7 @@ public record Change(Kind kind, long target, String reaction, long expectedVersi
         return new Change(kind, target, reaction, version, moderator, epoch);
     }
 
-    /** Also for another author's message. Needs the permission {@code delete}. */
+    /** Also for another author's message, or for all users' reaction. Needs the permission {@code delete}. */
     public Change asModerator() {
         return new Change(kind, target, reaction, expectedVersion, true, epoch);
     }

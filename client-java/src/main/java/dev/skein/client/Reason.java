@@ -120,5 +120,7 @@ public enum Reason {
     /** The message has reached its limit of edits and appends, appended bytes, or different reactions. */
     TOO_MANY_CHANGES,
     /** Changes are not enabled in the namespace. */
-    CHANGES_OFF
+    CHANGES_OFF,
+    /** The user's last message or read marker in the channel is too recent. See {@link SkeinException#retryAfter}. */
+    SLOW_MODE
 }

@@ -1,6 +1,8 @@
 package dev.skein.client;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A request failed. {@link #outcomeUnknown} is the first thing to look at: when it is false, the request has not taken effect and
@@ -57,6 +59,13 @@ public final class SkeinException extends RuntimeException {
     /** Facts for programs; the reason says which keys. */
     public Map<String, String> metadata() {
         return metadata;
+    }
+
+    /** How long to wait before a retry, after a rate limit or slow mode has refused the request. */
+    public Optional<Duration> retryAfter() {
+        return Optional.ofNullable(metadata.get("retry_after_ms"))
+                .map(Long::parseLong)
+                .map(Duration::ofMillis);
     }
 
     /** The same failure with the stack of the caller, for the thread that waited. */

@@ -1,5 +1,7 @@
 package dev.skein.client;
 
+import java.util.Optional;
+
 /**
  * What a user has not read in one channel.
  *
@@ -7,5 +9,13 @@ package dev.skein.client;
  * @param count readable messages after it; changes and the user's own messages do not count
  * @param more counting stopped early: at 1,000, or at 100 in a call with more than 100 channels
  * @param position the end of the channel when it was counted
+ * @param error why the channel was not counted, such as a missing permission; the numbers are then 0
  */
-public record Unread(String channel, long read, int count, boolean more, Position position) {}
+public record Unread(
+        String channel, long read, int count, boolean more, Position position, Optional<SkeinException> error) {
+
+    /** A channel that was counted. */
+    public Unread(String channel, long read, int count, boolean more, Position position) {
+        this(channel, read, count, more, position, Optional.empty());
+    }
+}

@@ -51,6 +51,15 @@ public final class Limits {
     /** A reaction, in bytes: enough for any emoji. Reached: INVALID_ARGUMENT. */
     public static final int REACTION_BYTES_MAX = 64;
 
+    /** The longest slow mode, and the longest interval between a user's read markers. */
+    public static final long PAUSE_MS_MAX = 6L * 3_600_000;
+
+    /** Channels of a namespace with a slow mode of their own. They are part of the control state. */
+    public static final int SLOW_CHANNELS_MAX = 256;
+
+    /** The highest limit of a user's connections, or of their writes per second. */
+    public static final int USER_LIMIT_MAX = 1_000_000;
+
     /** Different reactions to one message; any number of users may add each. Reached: TOO_MANY_CHANGES. */
     public static final int REACTION_KINDS_MAX = 64;
 

@@ -38,6 +38,11 @@ public final class ChangeKinds {
         return isRevision(kind) || kind == ChangeKind.CHANGE_KIND_DELETE;
     }
 
+    /** Whether it is a moderator's removal of a reaction for all users. */
+    public static boolean clearsReaction(Change change) {
+        return change.getKind() == ChangeKind.CHANGE_KIND_UNREACT && change.getModerator();
+    }
+
     public static boolean isKnown(ChangeKind kind) {
         return kind != ChangeKind.CHANGE_KIND_UNSPECIFIED && kind != ChangeKind.UNRECOGNIZED;
     }

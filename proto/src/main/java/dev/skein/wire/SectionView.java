@@ -29,6 +29,9 @@ public final class SectionView {
     private boolean ephemeral;
     private boolean compareIds;
     private long owner;
+    private long producerIdleMillis;
+    private long pauseMillis;
+    private boolean onlyRetry;
 
     private int parts;
 
@@ -125,6 +128,30 @@ public final class SectionView {
     /** Whose producer it is; 0 unless a user sent it. */
     public long owner() {
         return owner;
+    }
+
+    /** Unsigned; 0 for the default. */
+    public long producerIdleMillis() {
+        return producerIdleMillis;
+    }
+
+    /** Unsigned; 0 unless slow mode or an interval between read markers applies. */
+    public long pauseMillis() {
+        return pauseMillis;
+    }
+
+    /** Whether it must not store anything new. */
+    public boolean onlyRetry() {
+        return onlyRetry;
+    }
+
+    /** The section with the fields that are set in another. Of a field that comes twice, the last one counts. */
+    public SectionView with(PublishSection.Builder fields) {
+        try {
+            return of(bytes().concat(fields.build().toByteString()));
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     public int parts() {
@@ -230,6 +257,9 @@ public final class SectionView {
             case PublishSection.EPHEMERAL_FIELD_NUMBER -> ephemeral = value != 0;
             case PublishSection.COMPARE_IDS_FIELD_NUMBER -> compareIds = value != 0;
             case PublishSection.OWNER_FIELD_NUMBER -> owner = value;
+            case PublishSection.PRODUCER_IDLE_MS_FIELD_NUMBER -> producerIdleMillis = value;
+            case PublishSection.PAUSE_MS_FIELD_NUMBER -> pauseMillis = value;
+            case PublishSection.ONLY_RETRY_FIELD_NUMBER -> onlyRetry = value != 0;
 
             default -> {
                 // a field of a later version

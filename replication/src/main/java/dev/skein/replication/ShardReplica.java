@@ -155,10 +155,15 @@ public interface ShardReplica {
     /**
      * Follows a channel's tail from now on.
      *
-     * @param listener called on the shard's apply thread, in order, with everything after the returned extent; must not block
+     * @param listener called by one thread at a time, in order, with everything after the returned extent; must not block
      * @return where the following starts
      */
     Following follow(String channel, TailListener listener);
+
+    /** Gives an ephemeral section to its channel's followers here, without the log. It may block for the store. */
+    default void relay(SectionView section) {
+        throw unsupported("relaying ephemeral messages");
+    }
 
     /** Reads this replica in log order, by pattern. */
     default ShardScanner scanner() {

@@ -8,8 +8,10 @@ import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.PresenceChange;
+import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RetentionChange;
+import dev.skein.client.admin.RoomOptions;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Sizes;
@@ -29,6 +31,15 @@ final class NamespaceOptions {
 
     @Mixin
     private PlacementOptions placement = new PlacementOptions();
+
+    @Option(
+            names = "--preset",
+            paramLabel = "NAME",
+            description = "CHAT or LIVE: safe options for that kind of product. Other flags override them.")
+    private @Nullable Preset preset;
+
+    @Mixin
+    private RoomPolicy rooms = new RoomPolicy();
 
     @Option(names = "--fsync", paramLabel = "MODE", description = "ALWAYS or INTERVAL.")
     private @Nullable FsyncMode fsync;
@@ -156,14 +167,19 @@ final class NamespaceOptions {
                 spec.presence().forceJoinLeave(),
                 "edge",
                 EdgePolicy.json(spec.edge()),
+                "rooms",
+                RoomPolicy.json(spec.rooms()),
                 "payload",
                 (spec.payload() == PayloadFormat.DEFAULT ? PayloadFormat.ANY : spec.payload()).name());
     }
 
     /** A new namespace with the given options. */
     NamespaceSpec.Builder spec(String name) {
-        NamespaceSpec.Builder spec =
-                NamespaceSpec.builder(name).payload(payload).changes(Boolean.TRUE.equals(changes));
+        NamespaceSpec.Builder spec = NamespaceSpec.builder(name);
+        Optional.ofNullable(preset).ifPresent(spec::preset);
+        spec.rooms(rooms.over(preset == null ? RoomOptions.none() : preset.rooms(), name));
+        payload().ifPresent(spec::payload);
+        Optional.ofNullable(changes).ifPresent(spec::changes);
         placement.goal().ifPresent(spec::survivalGoal);
         placement.home().ifPresent(spec::homeRegion);
         placement.regions().ifPresent(spec::regions);
@@ -177,8 +193,10 @@ final class NamespaceOptions {
 
     /** The given options, except retention and presence. */
     NamespaceChange change(String name, EdgeOptions edge) {
-        NamespaceChange.Builder change =
-                NamespaceChange.builder(name).edge(edge).payload(payload);
+        NamespaceChange.Builder change = NamespaceChange.builder(name).edge(edge);
+        Optional.ofNullable(preset).ifPresent(change::preset);
+        change.rooms(rooms.over(preset == null ? RoomOptions.none() : preset.roomsToAdopt(), name));
+        payload().ifPresent(change::payload);
         placement.goal().ifPresent(change::survivalGoal);
         placement.home().ifPresent(change::homeRegion);
         placement.regions().ifPresent(change::regions);
@@ -263,6 +281,10 @@ final class NamespaceOptions {
         if (given == null) {
             options.add(option);
         }
+    }
+
+    private Optional<PayloadFormat> payload() {
+        return Optional.of(payload).filter(format -> format != PayloadFormat.DEFAULT);
     }
 
     private Optional<Duration> dedup() {

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
  * @param retentionChange single retention settings, instead of {@code retention}
  * @param presenceChange single presence settings, instead of {@code presence}
  * @param enableChanges lets later messages be changed, permanently
+ * @param rooms the room options that change
  */
 public record NamespaceChange(
         String name,
@@ -37,10 +38,45 @@ public record NamespaceChange(
         Optional<List<String>> regions,
         RetentionChange retentionChange,
         PresenceChange presenceChange,
-        boolean enableChanges) {
+        boolean enableChanges,
+        RoomOptions rooms) {
 
     public NamespaceChange {
         regions = regions.map(List::copyOf);
+    }
+
+    /** Without room options. */
+    public NamespaceChange(
+            String name,
+            Optional<SurvivalGoal> survivalGoal,
+            Optional<String> homeRegion,
+            Optional<FsyncMode> fsync,
+            Optional<Retention> retention,
+            Optional<Duration> dedupWindow,
+            OptionalLong messageBytesMax,
+            Optional<Presence> presence,
+            EdgeOptions edge,
+            PayloadFormat payload,
+            Optional<List<String>> regions,
+            RetentionChange retentionChange,
+            PresenceChange presenceChange,
+            boolean enableChanges) {
+        this(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                retentionChange,
+                presenceChange,
+                enableChanges,
+                RoomOptions.none());
     }
 
     /** Without enabling changes of messages. */
@@ -181,6 +217,7 @@ public record NamespaceChange(
         copy.retentionChange = retentionChange;
         copy.presenceChange = presenceChange;
         copy.enableChanges = enableChanges;
+        copy.rooms = rooms;
         return copy;
     }
 
@@ -250,6 +287,7 @@ public record NamespaceChange(
         private RetentionChange retentionChange = RetentionChange.none();
         private PresenceChange presenceChange = PresenceChange.none();
         private boolean enableChanges;
+        private RoomOptions rooms = RoomOptions.none();
 
         private Builder(String name) {
             this.name = name;
@@ -333,6 +371,20 @@ public record NamespaceChange(
             return this;
         }
 
+        /** Changes the named room options and keeps the others. Needs feature level 8. */
+        public Builder rooms(RoomOptions rooms) {
+            this.rooms = rooms;
+            return this;
+        }
+
+        /** Adopts the preset's options, with {@link Preset#roomsToAdopt}. Later calls can change single ones. */
+        public Builder preset(Preset preset) {
+            return enableChanges()
+                    .payload(PayloadFormat.JSON)
+                    .messageBytesMax(preset.messageBytesMax())
+                    .rooms(preset.roomsToAdopt());
+        }
+
         /** Returns the options that are set. The cluster validates them. */
         public NamespaceChange build() {
             return new NamespaceChange(
@@ -349,7 +401,8 @@ public record NamespaceChange(
                     regions,
                     retentionChange,
                     presenceChange,
-                    enableChanges);
+                    enableChanges,
+                    rooms);
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
  * @param regions data residency: the only regions that may store it; empty: all
  * @param autoHome whether each shard's leader follows its publishers, starting in the home region
  * @param changes whether messages can be edited, appended to, reacted to and marked as read
+ * @param rooms limits for users, and how rooms keep their state
  */
 public record NamespaceSpec(
         String name,
@@ -37,10 +38,47 @@ public record NamespaceSpec(
         PayloadFormat payload,
         List<String> regions,
         boolean autoHome,
-        boolean changes) {
+        boolean changes,
+        RoomOptions rooms) {
 
     public NamespaceSpec {
         regions = List.copyOf(regions);
+    }
+
+    /** Without room options. */
+    public NamespaceSpec(
+            String name,
+            int shards,
+            SurvivalGoal survivalGoal,
+            String homeRegion,
+            int voters,
+            FsyncMode fsync,
+            Retention retention,
+            Duration dedupWindow,
+            long messageBytesMax,
+            Presence presence,
+            EdgeOptions edge,
+            PayloadFormat payload,
+            List<String> regions,
+            boolean autoHome,
+            boolean changes) {
+        this(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                autoHome,
+                changes,
+                RoomOptions.none());
     }
 
     /** Without changes. */
@@ -163,6 +201,7 @@ public record NamespaceSpec(
         copy.regions = regions;
         copy.autoHome = autoHome;
         copy.changes = changes;
+        copy.rooms = rooms;
         return copy;
     }
 
@@ -233,6 +272,7 @@ public record NamespaceSpec(
         private List<String> regions = List.of();
         private boolean autoHome;
         private boolean changes;
+        private RoomOptions rooms = RoomOptions.none();
 
         private Builder(String name) {
             this.name = name;
@@ -322,6 +362,20 @@ public record NamespaceSpec(
             return this;
         }
 
+        /** Replaces all room options. Needs feature level 8. */
+        public Builder rooms(RoomOptions rooms) {
+            this.rooms = rooms;
+            return this;
+        }
+
+        /** Sets the preset's options. Later calls can change single ones. */
+        public Builder preset(Preset preset) {
+            return changes(true)
+                    .payload(PayloadFormat.JSON)
+                    .messageBytesMax(preset.messageBytesMax())
+                    .rooms(preset.rooms());
+        }
+
         /** Returns the options that are set. The cluster validates them. */
         public NamespaceSpec build() {
             return new NamespaceSpec(
@@ -339,7 +393,8 @@ public record NamespaceSpec(
                     payload,
                     regions,
                     autoHome,
-                    changes);
+                    changes,
+                    rooms);
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.skein.client.FoldedPage;
 import dev.skein.client.FoldedQuery;
 import dev.skein.client.Unread;
 import dev.skein.client.internal.core.Channel;
+import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.MessageReader;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.client.internal.grpc.Requests;
@@ -54,7 +55,8 @@ record FoldedRequests(Requests requests, Duration timeout) {
                                 count.getRead(),
                                 count.getUnread(),
                                 count.getMore(),
-                                Wire.position(count.getPosition())))
+                                Wire.position(count.getPosition()),
+                                count.hasError() ? Optional.of(Failures.of(count.getError())) : Optional.empty()))
                         .toList());
     }
 

@@ -86,6 +86,9 @@ public final class NamespaceRules {
         if (level >= FeatureLevel.COMBINED && change.getEnableChanges()) {
             spec.setChanges(true);
         }
+        if (level >= FeatureLevel.CROWDS && change.hasRooms()) {
+            spec.setRooms(RoomRules.alter(present.getRooms(), change.getRooms()));
+        }
         if (change.hasEdge()) {
             spec.getEdgeBuilder().mergeFrom(change.getEdge());
         }
@@ -121,6 +124,9 @@ public final class NamespaceRules {
         }
         if (spec.getChanges() || change.getEnableChanges()) {
             needs.accept("the namespace option changes", FeatureLevel.COMBINED);
+        }
+        if (spec.hasRooms() || change.hasRooms()) {
+            needs.accept("a preset or a room option", FeatureLevel.CROWDS);
         }
         if (spec.getAutoHome() || change.getAutoHome()) {
             needs.accept("an automatic home region", FeatureLevel.ELASTIC);
@@ -184,6 +190,10 @@ public final class NamespaceRules {
         }
         if (spec.getChanges() && spec.getRetention().getLatestPerKey()) {
             return Checks.text("latestPerKey", true, "false in a namespace with changes");
+        }
+        String rooms = RoomRules.problem(spec.getName(), spec.getRooms());
+        if (rooms != null) {
+            return rooms;
         }
         String presence = problem(spec.getPresence());
         return presence == null ? EdgeRules.problem(spec.getEdge()) : presence;

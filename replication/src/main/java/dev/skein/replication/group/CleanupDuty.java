@@ -52,6 +52,7 @@ final class CleanupDuty {
     private final Proposer proposer;
     private final ChannelBacklog backlog;
     private final GoneQueue goneQueue = new GoneQueue();
+    private final ObsoleteChanges obsolete;
     private final long staggerMillis;
 
     /** Log time of the last check for expiry. */
@@ -68,6 +69,7 @@ final class CleanupDuty {
         this.staggerMillis = shard.number() * STAGGER_STEP_MILLIS % STAGGER_MILLIS;
         this.machine = machine;
         this.proposer = proposer;
+        this.obsolete = new ObsoleteChanges(machine);
         this.shardSerial = machine.applied().shardSerial();
         this.backlog = new ChannelBacklog(machine.housekeeping());
     }
@@ -102,12 +104,14 @@ final class CleanupDuty {
             round.add(entry.build());
         }
         List<GoneMessage> gone = gone(now);
-        if (!gone.isEmpty()) {
+        List<GoneMessage> compacted = obsolete.due(now, 0);
+        if (!gone.isEmpty() || !compacted.isEmpty()) {
             round.add(ShardEntry.newBuilder()
                     .setTimeMs(now)
                     .setCleanup(Cleanup.newBuilder()
                             .setBudget((int) Math.min(BUDGET, allowance))
-                            .addAllGone(gone))
+                            .addAllGone(gone)
+                            .addAllObsolete(compacted))
                     .build());
         }
         if (entries == 1 && due.isEmpty() && allowance != Long.MAX_VALUE && staggerMillis > 0) {
@@ -124,7 +128,8 @@ final class CleanupDuty {
         return now.isPresent()
                 && backlog.isIdleUntil(horizon)
                 && expiredSince() > horizon
-                && gone(horizon).isEmpty();
+                && gone(horizon).isEmpty()
+                && obsolete.due(now.getAsLong(), Activity.REST_MILLIS).isEmpty();
     }
 
     private void expire(ShardEntry.Builder entry, boolean firstOfRound, long now) {

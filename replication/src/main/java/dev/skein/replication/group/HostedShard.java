@@ -274,6 +274,12 @@ public final class HostedShard implements ShardReplica {
     }
 
     @Override
+    public void relay(SectionView section) {
+        state.requireRunning();
+        machine.relay(section);
+    }
+
+    @Override
     public Following follow(String channel, TailListener listener) {
         state.requireRunning();
         Following following = machine.follow(channel, listener);

@@ -148,6 +148,9 @@ final class ShardPlan {
         if (namespace.getSpec().hasPresence()) {
             policy.setPresence(namespace.getSpec().getPresence());
         }
+        if (featureLevel >= FeatureLevel.CROWDS) {
+            policy.setCompactAfterMs(namespace.getSpec().getRooms().getCompactAfterMs());
+        }
         return policy.setVersion(namespace.getVersion())
                 .setEpoch(namespace.getEpoch())
                 .setFeatureLevel(featureLevel)

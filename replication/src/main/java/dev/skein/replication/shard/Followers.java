@@ -2,6 +2,8 @@ package dev.skein.replication.shard;
 
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ShardReplica.Following;
@@ -12,26 +14,63 @@ import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.read.ChannelListeners;
 import dev.skein.replication.shard.read.TailSlice;
+import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Who follows which channel. The lock is also what makes a following exact: a batch is made visible to readers, and the
  * followers it goes to are picked, under the same lock under which a new follower reads its extent and is added. Their number is
- * the server's concern. Thread-safe; deliveries only by the apply thread.
+ * the server's concern. Thread-safe.
  */
 final class Followers {
 
     private final ChannelListeners<ChannelKey, Consumer<TailListener>> byChannel = new ChannelListeners<>();
+    private final Object deliveryLock = new Object();
 
     /** Hold it to make a batch visible and to start a following. */
     Object lock() {
         return byChannel;
+    }
+
+    /** Hold it from before a batch becomes visible until it is delivered. Take it before {@link #lock}. */
+    Object deliveryLock() {
+        return deliveryLock;
+    }
+
+    /** Delivers an ephemeral section between two batches, after the channel's last visible message. */
+    void relay(SectionView section, long timeMillis, Function<String, ChannelExtent> extents) {
+        ChannelKey channel = section.channelKey(0);
+        if (byChannel.of(channel).isEmpty()) {
+            return;
+        }
+        synchronized (deliveryLock) {
+            var followers = byChannel.of(channel);
+            ChannelExtent extent = extents.apply(channel.toString());
+            List<TailMessage> messages = new ArrayList<>();
+            for (int i = 0; i < section.messages(); i++) {
+                MessageBody body = MessageFields.decode(section.message(i));
+                StoredMessage message = StoredMessage.newBuilder()
+                        .setSerial(extent.lastSerial())
+                        .setTimeMs(timeMillis)
+                        .setEphemeral(true)
+                        .setUnlogged(true)
+                        .setBody(body)
+                        .build();
+                long expires = TailMessage.expiry(timeMillis, body.getTtlMs());
+                messages.add(new TailMessage(extent.lastSerial(), timeMillis, true, message.toByteString(), expires));
+            }
+            TailBatch batch = new TailBatch(channel.toString(), extent.epoch(), messages);
+            followers.forEach(follower -> follower.deliver(listener -> listener.appended(batch)));
+        }
     }
 
     boolean isEmpty() {
@@ -53,7 +92,9 @@ final class Followers {
         int gap = 0;
         for (int slice = 0; slice <= slices.size(); slice++) {
             for (; gap < gaps.size() && gaps.get(gap).afterSlices() == slice; gap++) {
-                Delivery delivery = delivery(gaps.get(gap).channel(), open, deliveries);
+                Delivery delivery = gaps.get(gap).effect() == null
+                        ? null
+                        : delivery(gaps.get(gap).channel(), open, deliveries);
                 if (delivery != null) {
                     delivery.gaps.add(gaps.get(gap));
                 }
@@ -135,7 +176,7 @@ final class Followers {
                 TailBatch batch = new TailBatch(channel, epoch, encoded);
                 tell(listener -> listener.appended(batch));
             }
-            gaps.forEach(each -> tell(listener -> listener.removed(each.gap(), each.effect())));
+            gaps.forEach(each -> tell(listener -> listener.removed(each.gap(), Objects.requireNonNull(each.effect()))));
         }
 
         private void tell(Consumer<TailListener> event) {

@@ -12,6 +12,7 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.RunBuilder;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
+import dev.skein.replication.shard.dedup.PauseTable;
 import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.dedup.Publication;
 import dev.skein.replication.shard.dedup.SequenceVerdict;
@@ -29,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules of a publish, in this order: producer sequence, message ids, condition, serials. Whatever was seen before is answered
+ * The rules of a publish, in this order: producer sequence, message ids, condition, limits, serials. Whatever was seen before is answered
  * before the condition is looked at, so that a retried success is a success. Owned by the apply thread.
  */
 record SectionApplier(
@@ -37,6 +38,7 @@ record SectionApplier(
         ChannelTable channels,
         ProducerTable producers,
         MessageIdWindow ids,
+        PauseTable pauses,
         ChangeApplier changes,
         List<TailSlice> tails) {
 
@@ -84,22 +86,29 @@ record SectionApplier(
         List<ReceiptRun> seen = ((SequenceVerdict.Fresh) verdict).seen();
         int from = ReceiptRuns.count(seen);
         Publication publication = publish(section, keys, ordinal, from);
-        producers.remember(section, from, marks, publication);
+        if (!(publication instanceof Publication.Postponed)) {
+            producers.remember(section, from, marks, publication);
+        }
         return outcome(seen, publication);
     }
 
     /** Publishes the messages from {@code from} on. */
     private Publication publish(SectionView section, ChannelKey[] keys, int ordinal, int from) {
-        Optional<Error> denial = denial(section, from);
+        Optional<Error> denial = denial(section, keys, from);
         if (denial.isPresent()) {
             return new Publication.Denied(denial.get());
         }
-        if (progress.policy.getChanges() && isChange(section) && known(section, 0) == 0) {
+        if (progress.policy.getChanges() && isChange(section) && known(section, keys, 0) == 0) {
             Publication settled = changes.check(keys[0], section.message(0));
             if (settled != null) {
                 return settled;
             }
         }
+        Optional<Error> overLimit = limit(section, keys, from);
+        if (overLimit.isPresent()) {
+            return new Publication.Postponed(overLimit.get());
+        }
+
         ReceiptRuns receipts = new ReceiptRuns(progress.epoch());
         if (section.ephemeral()) {
             pass(section, from, receipts);
@@ -113,6 +122,15 @@ record SectionApplier(
         return new Publication.Taken(receipts.build());
     }
 
+    /** A section that has only duplicates is never limited. */
+    private Optional<Error> limit(SectionView section, ChannelKey[] keys, int from) {
+        boolean limited = (section.onlyRetry() || section.pauseMillis() != 0) && progress.hasLevel(FeatureLevel.CROWDS);
+        if (!limited || (!section.ephemeral() && known(section, keys, from) == section.messages() - from)) {
+            return Optional.empty();
+        }
+        return section.onlyRetry() ? Optional.of(Refusals.noRetry()) : pauses.start(section);
+    }
+
     /** A change is the only message of its section. */
     private boolean isChange(SectionView section) {
         return section.messages() == 1
@@ -121,14 +139,14 @@ record SectionApplier(
     }
 
     /** Only a section of one channel can be denied: see {@link SectionShape}. */
-    private Optional<Error> denial(SectionView section, int from) {
+    private Optional<Error> denial(SectionView section, ChannelKey[] keys, int from) {
         boolean atomic = section.atomic() && !section.ephemeral();
         if (!atomic && !section.hasExpectedLastSerial()) {
             return Optional.empty();
         }
         String channel = section.channel(0);
         int count = section.messages() - from;
-        int known = section.ephemeral() ? 0 : known(section, from);
+        int known = section.ephemeral() ? 0 : known(section, keys, from);
         if (known == count) {
             return Optional.empty();
         }
@@ -154,13 +172,12 @@ record SectionApplier(
                 section.channelKey(0), section, from, section.messages() - from, serial, 0, progress.logTime));
     }
 
-    private int known(SectionView section, int from) {
+    private int known(SectionView section, ChannelKey[] keys, int from) {
         int known = 0;
-        ChannelKey channel = section.channelKey(0);
         WireReader reader = section.reader();
         for (int i = from; i < section.messages(); i++) {
             ByteString id = ids.idOf(section, i, reader);
-            known += ids.find(channel, id, ids.storedId(section, i, id, reader)) != null ? 1 : 0;
+            known += ids.find(keys[section.partOf(i)], id, ids.storedId(section, i, id, reader)) != null ? 1 : 0;
         }
         return known;
     }
@@ -179,6 +196,9 @@ record SectionApplier(
     private PublishOutcome outcome(List<ReceiptRun> seen, Publication publication) {
         if (publication instanceof Publication.Denied denied) {
             return new PublishOutcome.Refused(denied.error());
+        }
+        if (publication instanceof Publication.Postponed postponed) {
+            return new PublishOutcome.Refused(postponed.error());
         }
         List<ReceiptRun> taken = ((Publication.Taken) publication).runs();
         if (seen.isEmpty()) {

@@ -357,6 +357,11 @@ public final class ShardMachine implements AutoCloseable {
         }
     }
 
+    /** See {@link dev.skein.replication.ShardReplica#relay}. */
+    public void relay(SectionView section) {
+        followers.relay(section, time.wallMillis(), reader::extent);
+    }
+
     /** See {@link dev.skein.replication.presence.ShardPresence#members}. */
     public MemberPage members(String channel, String after, int max) {
         return presence.members(channel, after, max);
@@ -459,6 +464,22 @@ public final class ShardMachine implements AutoCloseable {
 
     /** Writes a batch, shows it and delivers it. */
     void publish(ShardState batch) {
+        synchronized (followers.deliveryLock()) {
+            writeAndDeliver(batch);
+        }
+        List<PresenceTable.ChannelEvent> events = batch.presence.takeEvents();
+        metrics.told(events);
+        watches.tell(events);
+        try {
+            if (hasPostings()) {
+                indexer.applied(batch.progress);
+            }
+        } catch (RuntimeException e) {
+            throw broke(e);
+        }
+    }
+
+    private void writeAndDeliver(ShardState batch) {
         List<Followers.Delivery> deliveries;
         TailEvents tails = batch.tails;
         boolean breaksTails = tails.broken;
@@ -486,16 +507,6 @@ public final class ShardMachine implements AutoCloseable {
             followers.loseAll();
         }
         deliveries.forEach(delivery -> delivery.run(epoch()));
-        List<PresenceTable.ChannelEvent> events = batch.presence.takeEvents();
-        metrics.told(events);
-        watches.tell(events);
-        try {
-            if (hasPostings()) {
-                indexer.applied(batch.progress);
-            }
-        } catch (RuntimeException e) {
-            throw broke(e);
-        }
     }
 
     private boolean hasPostings() {

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.error.v1.Error;
@@ -30,6 +31,7 @@ import dev.skein.replication.shard.channel.SliceLocator;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
+import dev.skein.replication.shard.dedup.PauseTable;
 import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.letter.LetterTables;
 import dev.skein.replication.shard.presence.PresenceTable;
@@ -77,6 +79,7 @@ final class ShardState {
     private final ChannelTable channels;
     private final ProducerTable producers;
     private final MessageIdWindow ids;
+    private final PauseTable pauses;
     private final DeadEntries dead;
     private final Retention retention;
     private final LegacyRetention legacyRetention;
@@ -109,6 +112,7 @@ final class ShardState {
         channels = new ChannelTable(writes, progress);
         producers = new ProducerTable(writes, progress);
         ids = new MessageIdWindow(store, writes, progress);
+        pauses = new PauseTable(writes, progress);
         dead = new DeadEntries(writes, progress, channels);
         journal = new ErasureJournal(writes, progress);
         RemovalDispatcher dispatcher = new RemovalDispatcher(new KeyTable(writes, progress), dead, journal, totals);
@@ -129,7 +133,7 @@ final class ShardState {
                 journal,
                 consumers,
                 labelled);
-        sections = new SectionApplier(progress, channels, producers, ids, changes, tails.slices);
+        sections = new SectionApplier(progress, channels, producers, ids, pauses, changes, tails.slices);
         letters = new LetterTables(writes, progress, channels, deletions, section -> sections.apply(section, 0));
         removals = new RemovalApplier(writes, progress, channels, deletions, letters);
         presence = new PresenceTable(writes, progress, store);
@@ -285,9 +289,9 @@ final class ShardState {
         }
     }
 
-    /** No message id expires and no producer can be removed before this log time. */
+    /** No message id expires and no producer or pause can be removed before this log time. */
     long nextExpiryMillis() {
-        return Math.min(ids.nextExpiry(), producers.nextCheckTime());
+        return Longs.min(ids.nextExpiry(), producers.nextCheckTime(), pauses.nextEnd());
     }
 
     /** See {@link Retention#takeLeftOver}. */
@@ -334,6 +338,7 @@ final class ShardState {
         checksDue += CHECKS_PER_ENTRY + budget;
         ids.sweep(budget);
         producers.sweep(budget + (long) PRODUCER_ROWS_PER_SECTION * entry.sections());
+        pauses.sweep(budget + 2L * entry.sections());
     }
 
     private void sweepAtFirstLevel(EntryView entry) {

@@ -17,6 +17,7 @@ import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.FoldedViews;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.row.Keys;
 import dev.skein.wire.ChangeKinds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -52,8 +53,9 @@ final class ChangesModelTest {
     void replicasAndRestoresAgreeWithAFoldOfThePlainHistory(int seed) throws IOException {
         Random random = new Random(seed);
         shard.policy(policy -> policy.setRetention(Retention.newBuilder()
-                .setMessagesPerChannel(seed % 3 == 1 ? 6 : 0)
-                .setBytesPerChannel(seed % 4 == 1 ? 400 : 0)));
+                        .setMessagesPerChannel(seed % 3 == 1 ? 6 : 0)
+                        .setBytesPerChannel(seed % 4 == 1 ? 400 : 0))
+                .setCompactAfterMs(seed % 2 == 0 ? 50 : 0));
         TestShard copy = room.shard.copy();
         for (int step = 1; step <= 300; step++) {
             shard.now += 10;
@@ -74,6 +76,7 @@ final class ChangesModelTest {
         room.commands.remove(range(1, -1));
         room.cleanUp();
         assertEquals(0, room.derivedRows());
+        assertEquals(0, room.rows(Keys.MESSAGE_LISTS));
     }
 
     private void step(Random random) {
@@ -97,6 +100,7 @@ final class ChangesModelTest {
             MessageBody.Builder body = draw(random, fold, last);
             Optional<String> notStored = fold.notStored(body.build(), last);
             if (notStored.isEmpty()) {
+                fold.clearIfModerated(body.getChange());
                 fold.add(++last, body.build());
             }
             bodies.add(body);
@@ -203,9 +207,21 @@ final class ChangesModelTest {
             return Optional.ofNullable(
                     switch (change.getKind()) {
                         case CHANGE_KIND_REACT -> reacted == null ? null : "=" + reacted;
-                        case CHANGE_KIND_UNREACT -> reacted == null ? "TARGET_NOT_FOUND" : null;
+                        case CHANGE_KIND_UNREACT ->
+                            (change.getModerator()
+                                            ? state.users(change.getReaction()).isEmpty()
+                                            : reacted == null)
+                                    ? "TARGET_NOT_FOUND"
+                                    : null;
                         default -> change.getModerator() || state.author.equals(user) ? null : "NOT_AUTHOR";
                     });
+        }
+
+        /** In the history, the cleared reactions are gone already. */
+        void clearIfModerated(Change change) {
+            if (ChangeKinds.clearsReaction(change)) {
+                messages.get(change.getTarget()).users(change.getReaction()).clear();
+            }
         }
 
         void add(long serial, MessageBody body) {

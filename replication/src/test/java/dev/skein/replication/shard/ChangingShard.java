@@ -32,6 +32,7 @@ final class ChangingShard {
     final DeletingShard commands;
     final TestShard shard;
     private final GoneQueue queue = new GoneQueue();
+    private final GoneQueue obsolete = GoneQueue.ofObsolete();
 
     ChangingShard(long epoch) {
         this(epoch, true);
@@ -84,9 +85,19 @@ final class ChangingShard {
     boolean cleanUpOnce(int budget) {
         List<GoneMessage> gone = shard.machine.housekeeping().gone(queue, shard.now);
         shard.apply(ShardEntry.newBuilder()
-                .setCleanup(
-                        Cleanup.newBuilder().setBudget(budget).addAllGone(gone).addTrimChannels(TestShard.ROOM)));
-        return !shard.machine.housekeeping().gone(queue, shard.now).isEmpty();
+                .setCleanup(Cleanup.newBuilder()
+                        .setBudget(budget)
+                        .addAllGone(gone)
+                        .addAllObsolete(obsolete())
+                        .addTrimChannels(TestShard.ROOM)));
+        return !shard.machine.housekeeping().gone(queue, shard.now).isEmpty()
+                || !obsolete().isEmpty();
+    }
+
+    private List<GoneMessage> obsolete() {
+        return shard.machine
+                .housekeeping()
+                .gone(obsolete, shard.now - shard.machine.policy().getCompactAfterMs());
     }
 
     void cleanUp() {
@@ -153,8 +164,12 @@ final class ChangingShard {
     }
 
     long derivedRows() {
+        return rows(Keys.ORIGINALS, Keys.CHANGES_BY_TARGET, Keys.CHANGES_BY_USER, Keys.GONE);
+    }
+
+    long rows(byte... tables) {
         long rows = 0;
-        for (byte table : List.of(Keys.ORIGINALS, Keys.CHANGES_BY_TARGET, Keys.CHANGES_BY_USER, Keys.GONE)) {
+        for (byte table : tables) {
             try (Cursor cursor = shard.store.ascending(Keys.start(table), Keys.end(table))) {
                 while (cursor.next()) {
                     rows++;

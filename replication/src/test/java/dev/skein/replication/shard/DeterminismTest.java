@@ -2,13 +2,13 @@ package dev.skein.replication.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.InMemoryShardStore;
@@ -70,7 +70,8 @@ final class DeterminismTest {
             shard.machine.housekeeping().tidy();
 
             for (long index : shard.retainedIndexes(0, ENTRIES)) {
-                assertTrue(shard.machine.holdsMessages(new IndexRange(index, index)), "seed " + seed + " " + index);
+                boolean hollow = EntryRuns.isHollow(shard.store.get(Keys.numbered(Keys.ENTRIES, index)));
+                assertEquals(!hollow, shard.machine.holdsMessages(new IndexRange(index, index)), seed + " " + index);
             }
         }
     }

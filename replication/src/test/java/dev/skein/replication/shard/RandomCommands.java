@@ -37,6 +37,7 @@ final class RandomCommands {
     private final List<String> channels;
     private final TestShard shard = new TestShard(new InMemoryShardStore());
     private final GoneQueue gone = new GoneQueue();
+    private final GoneQueue obsolete = GoneQueue.ofObsolete();
     private final List<LetterWatch> watches = new ArrayList<>();
     private long epochs;
 
@@ -70,11 +71,30 @@ final class RandomCommands {
         } else if (choice == 20 && hasLevel(FeatureLevel.DELETION)) {
             entry.setNewEpoch(100 + ++epochs);
         }
+        if (hasLevel(FeatureLevel.CROWDS)) {
+            addLimits(entry);
+        }
         ShardEntry complete = entry.build();
         long index = shard.machine.appliedIndex() + 1;
         shard.log.put(index, complete.toByteString());
         shard.applyLogged(index);
         return complete;
+    }
+
+    private void addLimits(ShardEntry.Builder entry) {
+        if (entry.hasPolicy()) {
+            entry.getPolicyBuilder().setCompactAfterMs(random.nextInt(4) == 0 ? 0 : 100);
+        }
+        if (entry.hasCleanup()) {
+            long horizon = Math.max(0, entry.getTimeMs() - 100);
+            entry.getCleanupBuilder()
+                    .addAllObsolete(shard.machine.housekeeping().gone(obsolete, horizon));
+        }
+        if (random.nextInt(4) == 0) {
+            entry.addSections(section(pick(channels), ChangingShard.message(user(), "slow"))
+                    .setPauseMs(1 + random.nextInt(500))
+                    .setOnlyRetry(random.nextInt(5) == 0));
+        }
     }
 
     private void addChanges(ShardEntry.Builder entry) {

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Table;
@@ -40,9 +42,11 @@ final class TableTest {
 
     /**
      * The indexer sorts postings when it has time. A rebuild queues changes without an original at its own time, and
-     * finds a closer bound for an original's last change. Folded history compares the rest of those rows.
+     * finds a closer bound for an original's last change. It also packs the lists of messages anew. Folded history
+     * and unread counts compare the rest of those rows.
      */
-    private static final Set<Table> DIFFERENT = EnumSet.of(Table.SEGMENTS, Table.GONE, Table.ORIGINALS);
+    private static final Set<Table> DIFFERENT =
+            EnumSet.of(Table.SEGMENTS, Table.GONE, Table.OBSOLETE, Table.ORIGINALS, Table.MESSAGE_LISTS);
 
     /**
      * Only ids that exceed an eighth of the heap fill them, so they get only the stale row. See {@code IdLookupTest}.
@@ -110,6 +114,7 @@ final class TableTest {
 
         assertEquals(leader.dump(), follower.dump(), where + "index");
         assertEquals(folded(leader), folded(follower), where + Table.ORIGINALS);
+        assertEquals(unread(leader), unread(follower), where + Table.MESSAGE_LISTS);
         cleared.forEach(table -> assertNull(follower.store.get(staleKey(table)), where + table));
         before.forEach((table, own) -> assertTrue(rows(follower, table).containsAll(own), where + table));
         for (Table table : Table.values()) {
@@ -133,6 +138,14 @@ final class TableTest {
                                 .setLimit(100))
                         .build()))
                 .toList();
+    }
+
+    private static List<UnreadCount> unread(TestShard shard) {
+        ReadUnreadRequest.Builder request = ReadUnreadRequest.newBuilder().setUnreadMax(1_000);
+        request.getChannelsBuilder()
+                .setUser("u1")
+                .addAllChannels(shard.machine.channels("", "", 100).keySet());
+        return shard.machine.policy().getChanges() ? shard.machine.countUnread(request.build()) : List.of();
     }
 
     private static byte[] staleKey(Table table) {

@@ -59,6 +59,10 @@ public final class AccessControl implements AutoCloseable {
 
     private volatile Optional<ChannelHooks> hooks = Optional.empty();
     private volatile Map<String, NamespaceSpec> namespaces = Map.of();
+
+    /** The namespaces that limit a user's connections. */
+    private volatile List<NamespaceSpec> limitingConnections = List.of();
+
     private volatile AccessState state;
     private String lastProblem = "";
 
@@ -96,6 +100,9 @@ public final class AccessControl implements AutoCloseable {
         namespaces = control.getNamespacesList().stream()
                 .map(Namespace::getSpec)
                 .collect(Collectors.toUnmodifiableMap(NamespaceSpec::getName, spec -> spec));
+        limitingConnections = namespaces.values().stream()
+                .filter(spec -> spec.getRooms().getUserConnectionsMax() != 0)
+                .toList();
         usage.keySet().removeIf(id -> !state.keys().containsKey(id));
     }
 
@@ -216,6 +223,17 @@ public final class AccessControl implements AutoCloseable {
     /** The defaults for a namespace that does not exist. */
     NamespaceSpec namespace(String name) {
         return namespaces.getOrDefault(name, NamespaceSpec.getDefaultInstance());
+    }
+
+    /** The lowest limit of connections in the namespaces that a user's credential reaches. */
+    int connectionsMax(Grant grant) {
+        int max = Integer.MAX_VALUE;
+        for (NamespaceSpec spec : limitingConnections) {
+            if (grant.capabilities().reach(spec.getName())) {
+                max = Math.min(max, spec.getRooms().getUserConnectionsMax());
+            }
+        }
+        return max;
     }
 
     public UserStreams userStreams() {

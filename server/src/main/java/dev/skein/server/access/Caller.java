@@ -111,6 +111,13 @@ public final class Caller implements UserStreams.Stream {
         return caller == null ? SERVICE_SHARE : caller.share();
     }
 
+    /** How many connections the caller may have on this node, by the options of namespaces. */
+    public static int connectionsMaxOf(@Nullable Caller caller) {
+        return caller == null || !caller.rights.isUser()
+                ? Integer.MAX_VALUE
+                : caller.access.connectionsMax(caller.grant);
+    }
+
     public ChannelRights rights() {
         return rights;
     }

@@ -1,6 +1,7 @@
 package dev.skein.server.access;
 
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Change;
@@ -35,6 +36,14 @@ public record ChangeRights(Caller caller) {
     public @Nullable Error mayRead(List<String> channels, String named) {
         Error denied = mayActAs(named);
         return denied == null ? caller.mayRead(channels) : denied;
+    }
+
+    /** The same for unread counts. It refuses single channels in the read, and returns an error only if none is left. */
+    public @Nullable Error mayCount(PartialRead<Error> read, String named) {
+        if (read.remaining().size() <= Limits.UNREAD_CHANNELS_MAX) {
+            read.check(channel -> caller.may(Permission.PERMISSION_HISTORY, channel));
+        }
+        return read.failure() == null ? mayRead(read.remaining(), named) : read.failure();
     }
 
     /** Checks the user that a request names, which may be none. */

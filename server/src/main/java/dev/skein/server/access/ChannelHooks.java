@@ -6,6 +6,7 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.runtime.loop.Loop;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -28,6 +29,9 @@ public interface ChannelHooks {
 
         /** Asks the subscribe hook about a read of these channels. Unread counts and markers are no content. */
         void read(List<String> channels, boolean content, Runnable approved, Consumer<Denial> denied);
+
+        /** The same for unread counts. A permanent refusal goes to {@code leftOut}, and the others are still asked. */
+        void count(List<String> channels, BiConsumer<String, Error> leftOut, Runnable done, Consumer<Denial> failed);
 
         void publish(String channel, MessageBody message, Consumer<Approval> approved, Consumer<Denial> denied);
 

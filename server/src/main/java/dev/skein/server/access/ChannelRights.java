@@ -136,27 +136,29 @@ public final class ChannelRights {
      * not. Cancelling the result ends the hook's requests.
      */
     public CompletableFuture<@Nullable Error> approveRead(
-            List<String> channels, boolean content, Loop loop, Supplier<@Nullable Error> check) {
+            PartialRead<Error> read, boolean content, Loop loop, Supplier<@Nullable Error> check) {
         asksHooks = true;
         Error denied = check.get();
         asksHooks = false;
         List<String> hooked = denied != null
                 ? List.of()
-                : channels.stream()
+                : read.remaining().stream()
                         .filter(channel -> needsHook(Permission.PERMISSION_HISTORY, channel))
                         .toList();
         CompletableFuture<@Nullable Error> decision = new CompletableFuture<>();
         if (hooked.isEmpty()) {
             decision.complete(denied);
-        } else {
-            ChannelHooks.Client hooks = access.hooks().orElseThrow().open(caller, loop);
-            loop.execute(() -> hooks.read(
-                    hooked,
-                    content,
-                    () -> decision.complete(caller.problem()),
-                    denial -> decision.complete(denial.error())));
-            decision.whenComplete((result, cancelled) -> loop.execute(hooks::close));
+            return decision;
         }
+
+        ChannelHooks.Client hooks = access.hooks().orElseThrow().open(caller, loop);
+        Runnable asked = () -> decision.complete(read.failure() == null ? caller.problem() : read.failure());
+        Consumer<ChannelHooks.Denial> failed = denial -> decision.complete(denial.error());
+        loop.execute(
+                content
+                        ? () -> hooks.read(hooked, true, asked, failed)
+                        : () -> hooks.count(hooked, read::refuse, asked, failed));
+        decision.whenComplete((result, cancelled) -> loop.execute(hooks::close));
         return decision;
     }
 

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param section what to publish in place of the section that was sent
  * @param actor the holder of the credential, for the audit log; empty without access control
+ * @param writer who is charged for it
  * @param authored whether the node has set the field {@code user}, which then needs no namespace with changes
  * @param denial null if the publish is allowed
  */
-public record PublishPermit(SectionView section, String actor, boolean authored, @Nullable Error denial) {
+public record PublishPermit(
+        SectionView section, String actor, Writer writer, boolean authored, @Nullable Error denial) {
 
     /**
      * Checks a section, and counts it towards the quota. Call it on the caller's loop.
@@ -32,16 +34,17 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
      */
     public static PublishPermit check(@Nullable Caller caller, SectionView sent) {
         if (caller == null) {
-            return new PublishPermit(sent, "", false, null);
+            return new PublishPermit(sent, "", Writer.SERVICE, false, null);
         }
-        PublishPermit asSent = new PublishPermit(sent, caller.holder(), false, caller.mayPublish(sent));
+        PublishPermit asSent =
+                new PublishPermit(sent, caller.holder(), Writer.of(caller), false, caller.mayPublish(sent));
         if (asSent.denial != null || !caller.rights().sendsAsItself()) {
             return asSent;
         }
         try {
             boolean authored = caller.rights().needsAuthor(sent);
             SectionView section = authored ? withAuthor(sent, caller) : sent;
-            return new PublishPermit(withOwner(section, caller), caller.holder(), authored, null);
+            return new PublishPermit(withOwner(section, caller), caller.holder(), asSent.writer, authored, null);
         } catch (InvalidProtocolBufferException malformed) {
             return asSent.deniedBy(Errors.of(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section")));
@@ -55,18 +58,23 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
                 : new PublishPermit(
                         section,
                         caller.holder(),
+                        Writer.of(caller),
                         false,
                         caller.rights().mayContinue(Permission.PERMISSION_PUBLISH, channel));
     }
 
     /** Adds the result of a further check. The first denial counts. */
     public PublishPermit deniedBy(@Nullable Error further) {
-        return denial != null || further == null ? this : new PublishPermit(section, actor, authored, further);
+        return denial != null || further == null ? this : new PublishPermit(section, actor, writer, authored, further);
     }
 
     /** For the section as a publish hook has rewritten it. */
     public PublishPermit withSection(SectionView approved) {
-        return new PublishPermit(approved, actor, authored, denial);
+        return new PublishPermit(approved, actor, writer, authored, denial);
+    }
+
+    public PublishPermit withWriter(Writer charged) {
+        return new PublishPermit(section, actor, charged, authored, denial);
     }
 
     private static SectionView withAuthor(SectionView sent, Caller caller) throws InvalidProtocolBufferException {
@@ -80,7 +88,7 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
     }
 
     /** The hash includes the producer, because it stays in the log after the user's messages are erased. */
-    private static SectionView withOwner(SectionView sent, Caller caller) throws InvalidProtocolBufferException {
+    private static SectionView withOwner(SectionView sent, Caller caller) {
         if (sent.producer().isEmpty()) {
             return sent;
         }
@@ -90,9 +98,7 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
                 .putString(caller.holder(), UTF_8)
                 .hash()
                 .asLong();
-        // Of a field that comes twice the last one counts, so this replaces an owner that the client has set.
-        PublishSection owner =
-                PublishSection.newBuilder().setOwner((hash >>> 1) | 1).build();
-        return SectionView.of(sent.bytes().concat(owner.toByteString()));
+        // This replaces an owner that the client has set.
+        return sent.with(PublishSection.newBuilder().setOwner((hash >>> 1) | 1));
     }
 }

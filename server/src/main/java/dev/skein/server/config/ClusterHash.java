@@ -96,7 +96,8 @@ final class ClusterHash {
             line(out, "forgetChannelsAfter", retention.getForgetChannelsAfterMs());
         }
         laterFields(out, retention, Retention.LATEST_PER_KEY_FIELD_NUMBER);
-        laterFields(out, namespace.toBuilder().clearRegions(), NamespaceSpec.PAYLOAD_FIELD_NUMBER);
+        laterFields(out, namespace.toBuilder().clearRegions().clearRooms(), NamespaceSpec.PAYLOAD_FIELD_NUMBER);
+        laterFields(out, namespace.getRooms(), 1);
         namespace.getRegionsList().forEach(region -> line(out, "residency", region));
         if (namespace.hasPresence()) {
             Presence presence = namespace.getPresence();

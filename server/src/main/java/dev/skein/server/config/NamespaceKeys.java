@@ -20,8 +20,10 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.admin.v1.RoomOptions;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
+import dev.skein.wire.Presets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +46,21 @@ final class NamespaceKeys {
         ALL
     }
 
+    /** Replaces the defaults of some keys. */
+    enum Preset {
+        NONE,
+        CHAT,
+        LIVE
+    }
+
     // spotless:off
     static final Option<String> NAMESPACES = Option.group("namespaces").list().byDefault("`[{name: default}]`")
             .help("Created when the cluster first starts; changed later at run time only.");
     static final Option<String> NAMESPACE = NAMESPACES.text("name", NAMESPACE_NAME).required()
             .details("The part of a channel's name before the colon.");
+    static final Option<Preset> PRESET = NAMESPACES.word("preset", Preset.NONE)
+            .help("none, chat or live: other defaults for changes, payload, messageSizeMax and rooms.")
+            .details("See [Presets](changes.md#presets). Needs feature level 8.");
     static final Option<Long> SHARD_COUNT = NAMESPACES.number("shards", 24, SHARDS.min, SHARDS.max)
             .help("Raft groups, fixed for ever. Higher: spreads load wider, costs idle load and memory.");
     static final Option<SurvivalGoal> SURVIVAL_GOAL = NAMESPACES.constant("survivalGoal", SURVIVAL_GOAL_ZONE)
@@ -97,6 +109,8 @@ final class NamespaceKeys {
             .help("Edits, appends, reactions and read markers. Costs a row in the store for each message.")
             .details("It cannot be switched off, or combined with `latestPerKey`. Needs feature level 7.");
 
+    static final Option<String> ROOMS = NAMESPACES.add(RoomKeys.ROOMS);
+
     static final Option<String> PRESENCE = NAMESPACES.mapping("presence").help("Whether channels track their members.");
     static final Option<Boolean> ENABLED = PRESENCE.value("enabled", false, ValueType.FLAG)
             .byDefault("`true` if the `presence` mapping is present")
@@ -135,25 +149,42 @@ final class NamespaceKeys {
 
     static NamespaceSpec read(Section section, List<String> clusterRegions) {
         NamespaceSpec.Builder spec = placement(section, clusterRegions);
+        NamespaceSpec preset = preset(section);
         spec.setName(section.get(NAMESPACE))
                 .setShards(section.integer(SHARD_COUNT))
                 .setVoters(voters(section, spec.getSurvivalGoal()))
                 .setFsync(section.get(FSYNC))
                 .setRetention(retention(section.section(RETENTION)))
                 .setDedupWindowMs(section.get(DEDUP_WINDOW).toMillis())
-                .setMessageBytesMax(section.get(MESSAGE_SIZE));
+                .setMessageBytesMax(section.get(MESSAGE_SIZE, preset.getMessageBytesMax()));
         presence(section).ifPresent(spec::setPresence);
         spec.setEdge(edgeRules(section.section(EDGE_RULES)));
-        unlessDefault(section, PAYLOAD).ifPresent(spec::setPayload);
-        unlessDefault(section, CHANGES).ifPresent(spec::setChanges);
+        unlessDefault(section, PAYLOAD, preset.getPayload()).ifPresent(spec::setPayload);
+        unlessDefault(section, CHANGES, preset.getChanges()).ifPresent(spec::setChanges);
+        RoomOptions rooms = RoomKeys.read(section.section(ROOMS), preset.getRooms());
+        if (!rooms.equals(RoomOptions.getDefaultInstance())) {
+            spec.setRooms(rooms);
+        }
         if (spec.getChanges() && spec.getRetention().getLatestPerKey()) {
             section.refuse(CHANGES, true, "false, because retention.latestPerKey is set");
         }
         return spec.build();
     }
 
-    private static <T> Optional<T> unlessDefault(Section section, Option<T> option) {
-        return Optional.of(section.get(option)).filter(value -> !value.equals(option.fallback));
+    private static NamespaceSpec preset(Section section) {
+        return switch (section.get(PRESET)) {
+            case CHAT -> Presets.CHAT;
+            case LIVE -> Presets.LIVE;
+            case NONE ->
+                NamespaceSpec.newBuilder()
+                        .setMessageBytesMax(MESSAGE_SIZE.fallback)
+                        .setPayload(PAYLOAD.fallback)
+                        .build();
+        };
+    }
+
+    private static <T> Optional<T> unlessDefault(Section section, Option<T> option, T ofPreset) {
+        return Optional.of(section.get(option, ofPreset)).filter(value -> !value.equals(option.fallback));
     }
 
     private static NamespaceSpec.Builder placement(Section section, List<String> clusterRegions) {

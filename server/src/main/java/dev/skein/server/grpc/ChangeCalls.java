@@ -6,8 +6,10 @@ import dev.skein.proto.client.v1.CountUnreadRequest;
 import dev.skein.proto.client.v1.CountUnreadResponse;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.peer.Requester;
 import io.grpc.stub.StreamObserver;
@@ -30,7 +32,7 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
         FoldedReads ofCall = reads.onBehalfOf(Requester.ofCall());
         unary.read(
                 out,
-                channels,
+                new PartialRead<>(channels),
                 true,
                 caller -> new ChangeRights(caller).mayRead(channels, request.getUser()),
                 () -> ofCall.page(
@@ -43,12 +45,13 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
     public void countUnread(CountUnreadRequest request, StreamObserver<CountUnreadResponse> out) {
         String user = user(request.getUser());
         FoldedReads ofCall = reads.onBehalfOf(Requester.ofCall());
+        PartialRead<Error> read = new PartialRead<>(request.getChannelsList());
         unary.read(
                 out,
-                request.getChannelsList(),
+                read,
                 false,
-                caller -> new ChangeRights(caller).mayRead(request.getChannelsList(), request.getUser()),
-                () -> ofCall.unread(request.toBuilder().setUser(user).build()));
+                caller -> new ChangeRights(caller).mayCount(read, request.getUser()),
+                () -> ofCall.unread(read, request.getLocal(), user));
     }
 
     private static String user(String named) {

@@ -11,6 +11,7 @@ import dev.skein.proto.client.v1.PresenceNews;
 import dev.skein.replication.presence.Member;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.peer.PeerErrors;
@@ -119,7 +120,7 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     }
 
     private <T> void ask(String channel, StreamObserver<T> out, Supplier<CompletableFuture<T>> question) {
-        guard.read(List.of(channel), true, caller -> caller.mayAsk(channel), question)
+        guard.read(new PartialRead<>(List.of(channel)), true, caller -> caller.mayAsk(channel), question)
                 .whenComplete((value, failure) -> {
                     if (failure == null) {
                         out.onNext(value);

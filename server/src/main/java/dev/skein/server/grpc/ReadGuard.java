@@ -3,10 +3,10 @@ package dev.skein.server.grpc;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.messaging.publish.PublishMetrics;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.Context;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,7 +17,7 @@ record ReadGuard(Loops loops, PublishMetrics metrics) {
 
     /** Fails with a {@link ReplicationException} if the read is denied. It may start on an event loop. */
     <T> CompletableFuture<T> read(
-            List<String> channels,
+            PartialRead<Error> channels,
             boolean content,
             Function<Caller, @Nullable Error> check,
             Supplier<CompletableFuture<T>> read) {

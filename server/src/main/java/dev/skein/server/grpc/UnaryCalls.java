@@ -23,6 +23,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.source.ChannelReads;
@@ -139,7 +140,7 @@ final class UnaryCalls {
     /** Runs a read whose response may be large, if the call's credential passes the check. */
     <T extends MessageLite> void read(
             StreamObserver<T> caller,
-            List<String> channels,
+            PartialRead<Error> channels,
             boolean content,
             Function<Caller, @Nullable Error> check,
             Supplier<CompletableFuture<T>> read) {
@@ -191,7 +192,7 @@ final class UnaryCalls {
     private <T> void readChannel(
             String name, StreamObserver<T> out, BiFunction<ChannelName, ShardId, CompletableFuture<T>> call) {
         answerWhenDone(
-                guard.read(List.of(name), true, caller -> caller.mayRead(name), () -> {
+                guard.read(new PartialRead<>(List.of(name)), true, caller -> caller.mayRead(name), () -> {
                     ShardMap.Located channel = shards.locate(name);
                     return call.apply(channel.name(), channel.shard());
                 }),

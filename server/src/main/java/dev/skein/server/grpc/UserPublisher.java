@@ -4,6 +4,7 @@ import static dev.skein.proto.admin.v1.Permission.PERMISSION_HISTORY;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_PUBLISH;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ChannelMessages;
@@ -84,7 +85,13 @@ final class UserPublisher {
     }
 
     private void enqueue(Waiting publish) {
-        if (publish.hidesFromHook()) {
+        String namespace =
+                ChannelName.parse(publish.permit.section().channel(0)).namespace();
+        Error flooding =
+                parts.limits().flooding(namespace, publish.permit.writer().share());
+        if (flooding != null) {
+            refuse(flooding, publish.reply);
+        } else if (publish.hidesFromHook()) {
             refuse(
                     invalid(
                             "a header, key, TTL or ephemeral",

@@ -14,12 +14,15 @@ import dev.skein.server.messaging.peer.GatewayCalls;
 import dev.skein.server.messaging.peer.NodeCalls;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.presence.PresenceProposals;
+import dev.skein.server.messaging.publish.EphemeralRelay;
 import dev.skein.server.messaging.publish.ModerationAudit;
 import dev.skein.server.messaging.publish.NodeProposals;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.PublishMetrics;
+import dev.skein.server.messaging.publish.PublishShares;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.publish.PublisherCounts;
+import dev.skein.server.messaging.publish.WriteLimits;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.messaging.source.ChannelReads;
@@ -97,15 +100,19 @@ public final class MessagingServices implements AutoCloseable {
                 loops.of(1),
                 parts.time,
                 metrics);
+        ByteBudget unanswered = ByteBudget.ofHeap();
         publishing = new Publisher.Parts(
                 new PublishCheck(shards),
                 proposals,
                 leaders,
-                ByteBudget.ofHeap(),
+                unanswered,
                 parts.time,
                 parts.random,
                 metrics,
-                new ModerationAudit(parts.audit, parts.time));
+                new ModerationAudit(parts.audit, parts.time),
+                new WriteLimits(shards, parts.time),
+                new PublishShares(unanswered),
+                new EphemeralRelay(parts.replication, calls, readers, loops.of(1), parts.time));
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
         ChannelReads reads = new ChannelReads(sources, calls, loops);
         folded = new FoldedReads(shards, calls, readers, loops);
@@ -145,7 +152,15 @@ public final class MessagingServices implements AutoCloseable {
 
     /** For the node-to-node port: NodeService. The gateway is empty on a node without one. */
     public BindableService nodeService(Optional<? extends GatewayCalls> gateway) {
-        return new NodeCalls(parts.replication, shards, proposals.counts(), viewerTotals, readers, loops, gateway);
+        return new NodeCalls(
+                parts.replication,
+                shards,
+                proposals.counts(),
+                viewerTotals,
+                publishing.relay(),
+                readers,
+                loops,
+                gateway);
     }
 
     public Parts parts() {

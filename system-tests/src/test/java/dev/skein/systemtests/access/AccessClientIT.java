@@ -50,7 +50,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -269,6 +271,36 @@ class AccessClientIT {
                     PayloadFormat.ANY,
                     root.admin().alterNamespace(anyBytes).join().spec().payload());
         }
+    }
+
+    @Test
+    void aPresetIsSetOverriddenAndAdoptedByTheCommandLine() {
+        JsonNode created = cli(
+                        "namespaces", "create", "stream", "--shards", "1", "--preset", "live", "--slow-mode", "0")
+                .at("/namespaces/0");
+        assertEquals("JSON true 0 30000 true", describe(created));
+
+        JsonNode slowed = cli("namespaces", "update", "stream", "--slow-mode", "stream:final=10s")
+                .at("/namespaces/0");
+        assertEquals(describe(created), describe(slowed));
+        assertEquals(10_000, slowed.at("/rooms/slowModeMsByChannel/final").asInt());
+
+        cli("namespaces", "create", "older", "--shards", "1");
+        assertEquals(
+                "JSON true 0 1000 false",
+                describe(
+                        cli("namespaces", "update", "older", "--preset", "chat").at("/namespaces/0")));
+    }
+
+    private static String describe(JsonNode namespace) {
+        return Stream.of(
+                        "/payload",
+                        "/changes",
+                        "/rooms/slowModeMs",
+                        "/rooms/markerIntervalMs",
+                        "/rooms/normalizeReactions")
+                .map(pointer -> namespace.at(pointer).asText())
+                .collect(Collectors.joining(" "));
     }
 
     @Test

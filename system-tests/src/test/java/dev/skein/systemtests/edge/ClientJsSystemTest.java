@@ -14,6 +14,8 @@ import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Preset;
+import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.Webhook;
@@ -92,6 +94,15 @@ class ClientJsSystemTest {
         grpc = cluster.grpc("ap");
         grpc.admin()
                 .createNamespace(NamespaceSpec.named("rooms").withShards(1).withChanges())
+                .join();
+        RoomOptions limits =
+                Preset.LIVE.rooms().withSlowMode(Duration.ofHours(1)).withMarkerInterval(Duration.ofMillis(500));
+        grpc.admin()
+                .createNamespace(NamespaceSpec.builder("live")
+                        .shards(1)
+                        .preset(Preset.LIVE)
+                        .rooms(limits)
+                        .build())
                 .join();
     }
 

@@ -9,6 +9,7 @@ import dev.skein.wire.Errors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,13 +34,21 @@ public final class Failures {
 
     /** The exception that an application sees for this error. */
     public static SkeinException of(Error error) {
-        return new SkeinException(reasonOf(error), error.getText(), adviceOf(error), error.getMetadataMap());
+        return new SkeinException(reasonOf(error), error.getText(), adviceOf(error), metadataOf(error));
+    }
+
+    private static Map<String, String> metadataOf(Error error) {
+        Map<String, String> metadata = new HashMap<>(error.getMetadataMap());
+        Reason reason = reasonOf(error);
+        if (error.getRetryAfterMs() > 0 && (reason == Reason.SLOW_MODE || reason == Reason.QUOTA_EXCEEDED)) {
+            metadata.put("retry_after_ms", Integer.toString(error.getRetryAfterMs()));
+        }
+        return metadata;
     }
 
     /** The same, for a request of which an earlier attempt may have taken effect. */
     static SkeinException afterUnknownAttempt(Error error) {
-        return new SkeinException(
-                reasonOf(error), error.getText(), RetryAdvice.WITH_MESSAGE_ID, error.getMetadataMap());
+        return new SkeinException(reasonOf(error), error.getText(), RetryAdvice.WITH_MESSAGE_ID, metadataOf(error));
     }
 
     /** The exception for a failed call: ours if the server said so, else that the node couldn't be reached. */

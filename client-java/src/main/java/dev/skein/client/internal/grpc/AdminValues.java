@@ -12,7 +12,9 @@ import dev.skein.client.admin.PresenceChange;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RetentionChange;
+import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.admin.SurvivalGoal;
+import dev.skein.client.internal.RoomValues;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.CatchUpStatus;
@@ -52,6 +54,9 @@ final class AdminValues {
         if (!spec.edge().equals(EdgeOptions.defaults())) {
             wire.setEdge(EdgeValues.options(spec.edge()));
         }
+        if (!spec.rooms().equals(RoomOptions.none())) {
+            wire.setRooms(RoomValues.rooms(spec.rooms()));
+        }
         return wire.build();
     }
 
@@ -76,6 +81,9 @@ final class AdminValues {
         }
         if (!change.presenceChange().equals(PresenceChange.none())) {
             copy(change.presenceChange(), request.getPresenceChangeBuilder());
+        }
+        if (!change.rooms().equals(RoomOptions.none())) {
+            request.setRooms(RoomValues.rooms(change.rooms()));
         }
         return request.build();
     }
@@ -114,7 +122,8 @@ final class AdminValues {
                         payload(spec.getPayload()),
                         spec.getRegionsList(),
                         spec.getAutoHome(),
-                        spec.getChanges()),
+                        spec.getChanges(),
+                        RoomValues.rooms(spec.getRooms())),
                 namespace.getVersion(),
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()

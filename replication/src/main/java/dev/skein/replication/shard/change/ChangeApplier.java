@@ -2,7 +2,9 @@ package dev.skein.replication.shard.change;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -26,6 +28,7 @@ import dev.skein.replication.shard.dedup.Publication;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import java.util.ArrayList;
@@ -44,6 +47,7 @@ public final class ChangeApplier implements RemovalListener {
     private final ChannelTable channels;
     private final Deletions deletions;
     private final ChangeIndex index;
+    private final Compaction compaction;
 
     // Of the present entry.
     private final List<Deleted> deleted = new ArrayList<>();
@@ -59,6 +63,7 @@ public final class ChangeApplier implements RemovalListener {
         this.channels = channels;
         this.deletions = deletions;
         this.index = index;
+        this.compaction = new Compaction(index);
     }
 
     /** A refusal, or the receipt of an earlier change with the same effect. Null if the change is to be stored. */
@@ -75,14 +80,9 @@ public final class ChangeApplier implements RemovalListener {
             MessageBody body = MessageFields.decode(section.message(slice.ordinal() + i));
             Label label = Label.of(channel, section, body);
             channels.label(head, firstSerial + i, label);
-            if (label.kind() == ChangeKind.CHANGE_KIND_EDIT) {
-                List<Located> replaced = index.dropFullRevisions(new ChangeRows(writes, head), label.target());
-                deleted.add(new Deleted(head.channel(), replaced, RemovalCause.REPLACED_BY_EDIT));
-            }
-            index.add(
-                    head,
-                    new Located(firstSerial + i, label, progress.index, progress.logTime, slice, i),
-                    TailMessage.expiry(progress.logTime, body.getTtlMs()));
+            Located message = new Located(firstSerial + i, label, progress.index, progress.logTime, slice, i);
+            dropReplaced(head, message, body.getChange());
+            index.add(head, message, TailMessage.expiry(progress.logTime, body.getTtlMs()));
             Original target = label.kind() == ChangeKind.CHANGE_KIND_DELETE
                     ? new ChangeRows(writes, head).original(label.target())
                     : null;
@@ -93,13 +93,35 @@ public final class ChangeApplier implements RemovalListener {
         }
     }
 
+    /** Removes the earlier changes that a new one takes the place of. */
+    private void dropReplaced(ChannelHead head, Located message, Change change) {
+        Label label = message.label();
+        if (label.kind() == ChangeKind.CHANGE_KIND_EDIT) {
+            List<Located> replaced = index.dropFullRevisions(new ChangeRows(writes, head), label.target());
+            deleted.add(new Deleted(head.channel(), replaced, RemovalCause.REPLACED_BY_EDIT));
+        } else if (label.kind() == ChangeKind.CHANGE_KIND_READ) {
+            List<Located> replaced = compaction.dropMarkers(head, message);
+            deleted.add(new Deleted(head.channel(), replaced, RemovalCause.REPLACED_BY_MARKER));
+        } else if (label.isChange() && ChangeKinds.clearsReaction(change) && progress.hasLevel(FeatureLevel.CROWDS)) {
+            List<Located> cleared = new ChangeRows(writes, head).ofReaction(label, Limits.DELETED_RANGE_MAX);
+            index.remove(head, cleared, false);
+            deleted.add(new Deleted(head.channel(), cleared, RemovalCause.REACTION_CLEARED));
+        }
+    }
+
     @Override
     public void beforeHide(ChannelHead head, long first, long last, RemovalCause cause) {
         boolean hasRows =
                 switch (cause) {
                     case DELETED, EXPIRED, LETTER_ENDED, RESTORED -> head.hasLabels();
                     // This class has removed the rows already.
-                    case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT -> false;
+                    case DELETED_BY_CHANGE,
+                            WITH_ORIGINAL,
+                            WITH_TRIMMED_ORIGINAL,
+                            REPLACED_BY_EDIT,
+                            REPLACED_BY_MARKER,
+                            COMPACTED,
+                            REACTION_CLEARED -> false;
                     // A namespace with changes has no retention by key.
                     case SUPERSEDED -> false;
                 };
@@ -156,6 +178,20 @@ public final class ChangeApplier implements RemovalListener {
         removeChanges(gone, Limits.REVISIONS_MAX, false);
         if (cleanup != null) {
             removeChanges(cleanup.getGoneList(), Math.min(Limits.REVISIONS_MAX, cleanup.getBudget()), true);
+            compact(cleanup.getObsoleteList(), Math.min(Limits.REVISIONS_MAX, cleanup.getBudget()));
+        }
+    }
+
+    private void compact(List<GoneMessage> named, int budget) {
+        int left = budget;
+        for (int i = 0; i < named.size() && left > 0; i++) {
+            ChannelHead head = channels.head(named.get(i).getChannel());
+            List<Located> obsolete = compaction.dropObsolete(head, named.get(i).getSerial(), left);
+            hideAll(head, obsolete, RemovalCause.COMPACTED);
+            left -= obsolete.size();
+            if (left > 0) {
+                GoneQueue.removeObsolete(writes, named.get(i));
+            }
         }
     }
 

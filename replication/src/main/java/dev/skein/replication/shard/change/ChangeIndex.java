@@ -18,9 +18,11 @@ import dev.skein.wire.ChangeKinds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Keeps the derived rows equal to what the labels of the readable messages say. Owned by the apply thread. */
 public record ChangeIndex(PendingWrites writes, Progress progress) {
@@ -53,7 +55,11 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         ChangeRows rows = new ChangeRows(writes, head);
         Label label = message.label();
         if (!label.isChange()) {
-            save(rows, new Original(message, expiresMillis));
+            Original original = new Original(message, expiresMillis);
+            save(rows, original);
+            if (progress.hasLevel(FeatureLevel.CROWDS)) {
+                new MessageLists(head).add(writes, original);
+            }
             if (expiresMillis != Long.MAX_VALUE && hidesExpired()) {
                 GoneQueue.add(writes, GoneQueue.of(head, message.serial(), Math.max(progress.logTime, expiresMillis)));
             }
@@ -62,6 +68,9 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         if (isFolded(label)) {
             fold(rows, message);
         }
+        if (compacts() && Compaction.becomesObsolete(label)) {
+            GoneQueue.addObsolete(writes, GoneQueue.of(head, message.serial(), progress.logTime));
+        }
         byte[] row = message.write(new RowWriter()).done();
         rows.keys(message).forEach(key -> writes.put(key, row));
     }
@@ -69,6 +78,10 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
     /** Whether expired messages are put into gaps, so that pages and unread counts need not step over them. */
     boolean hidesExpired() {
         return progress.hasLevel(FeatureLevel.CROWDS);
+    }
+
+    boolean compacts() {
+        return progress.policy.getCompactAfterMs() != 0 && progress.hasLevel(FeatureLevel.CROWDS);
     }
 
     private void fold(ChangeRows rows, Located change) {
@@ -120,7 +133,21 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
             }
         }
         revised.forEach(serial -> refold(rows, Objects.requireNonNull(rows.original(serial))));
+        unlist(head, messages, isPurge);
         return gone;
+    }
+
+    private void unlist(ChannelHead head, List<Located> messages, boolean isPurge) {
+        NavigableSet<Long> serials = new TreeSet<>();
+        messages.stream().filter(each -> !each.label().isChange()).forEach(each -> serials.add(each.serial()));
+        if (serials.isEmpty() || !progress.hasLevel(FeatureLevel.CROWDS)) {
+            return;
+        }
+        if (isPurge) {
+            new MessageLists(head).purge(writes, serials);
+        } else {
+            new MessageLists(head).remove(writes, serials);
+        }
     }
 
     /** Drops and returns a readable message's edits and appends, if they are at their limit. */

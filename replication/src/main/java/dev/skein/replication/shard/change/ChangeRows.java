@@ -109,6 +109,24 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
         return first(state.descending(byUser(user, 0, 0, head.firstReadable()), byUser(user, 0, 0, -1)));
     }
 
+    /** The first readable changes below a serial that have the user, target and reaction of a label, in order. */
+    List<Located> earlier(Label like, long before, int max) {
+        long target = like.kind() == ChangeKind.CHANGE_KIND_READ ? 0 : like.target();
+        return list(
+                state.ascending(
+                        byUser(like.user(), target, like.reaction(), head.firstReadable()),
+                        byUser(like.user(), target, like.reaction(), before)),
+                max);
+    }
+
+    /** The first changes of any user that add or withdraw a label's reaction, in order. */
+    List<Located> ofReaction(Label like, int max) {
+        return list(
+                state.ascending(
+                        byTarget(like.target(), like.reaction(), 0), byTarget(like.target(), like.reaction(), -1)),
+                max);
+    }
+
     /** The serial through which a user has read; 0 without a marker. */
     public long readThrough(ByteString user) {
         Located marker = user.isEmpty() ? null : marker(user);

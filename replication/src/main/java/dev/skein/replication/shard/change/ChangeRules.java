@@ -88,6 +88,9 @@ record ChangeRules(ChangeRows rows, Progress progress, Change change, Label labe
 
     /** Only effective reactions are stored, so a subscriber can keep the totals by adding and subtracting. */
     private @Nullable Publication reaction(Original target) {
+        if (ChangeKinds.clearsReaction(change) && progress.hasLevel(FeatureLevel.CROWDS)) {
+            return target.reactions().containsKey(label.reaction()) ? null : missing("a message with this reaction");
+        }
         Located present = rows.reaction(label);
         if (label.kind() == ChangeKind.CHANGE_KIND_UNREACT) {
             return present == null ? missing("a message to which this user has added this reaction") : null;

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 /**
  * Reads {@link Keys#GONE}: the messages whose changes must follow them, and from feature level 8 on all that expire,
  * by the time from which they are gone. A row is only a reminder.
- * The leader names it in an entry, and apply checks it. An instance belongs to one thread.
+ * The leader names it in an entry, and apply checks it. {@link Keys#OBSOLETE} is a queue of the same kind. An instance
+ * belongs to one thread.
  */
 public final class GoneQueue {
     /** Messages named in one entry. Even the longest channel names fit. */
@@ -29,9 +30,26 @@ public final class GoneQueue {
     /** No row has an earlier time, so no cursor passes over the tombstones of finished rows. */
     private long fromMillis;
 
+    private final byte table;
+    private final int namedMax;
+
+    public GoneQueue() {
+        this(Keys.GONE, NAMED_MAX);
+    }
+
+    private GoneQueue(byte table, int namedMax) {
+        this.table = table;
+        this.namedMax = namedMax;
+    }
+
+    /** The changes that are to be compacted, by the time at which they were stored. Each costs a lookup in the index. */
+    public static GoneQueue ofObsolete() {
+        return new GoneQueue(Keys.OBSOLETE, NAMED_MAX / 4);
+    }
+
     /** The first messages that are due by a log time. */
     public List<GoneMessage> due(StoreReader view, long millis) {
-        return find(view, millis, NAMED_MAX, any -> true);
+        return find(view, millis, namedMax, any -> true);
     }
 
     /** Whether a message that was gone by a log time may still have readable changes. */
@@ -48,8 +66,8 @@ public final class GoneQueue {
         List<GoneMessage> found = new ArrayList<>();
         // Apply adds no row before its log time.
         long earliest = Math.min(millis, Progress.of(view).logTime);
-        try (Cursor rows = view.ascending(
-                Keys.numbered(Keys.GONE, Math.min(fromMillis, millis)), Keys.numbered(Keys.GONE, millis + 1))) {
+        try (Cursor rows =
+                view.ascending(Keys.numbered(table, Math.min(fromMillis, millis)), Keys.numbered(table, millis + 1))) {
             while (found.size() < max && rows.next()) {
                 GoneMessage gone = read(rows.key());
                 earliest = Math.min(earliest, gone.getDueMs());
@@ -71,16 +89,24 @@ public final class GoneQueue {
     }
 
     static void add(PendingWrites writes, GoneMessage gone) {
-        writes.put(key(gone), new byte[0]);
+        writes.put(key(Keys.GONE, gone), new byte[0]);
     }
 
     static void remove(PendingWrites writes, GoneMessage gone) {
-        writes.remove(key(gone));
+        writes.remove(key(Keys.GONE, gone));
     }
 
-    private static byte[] key(GoneMessage gone) {
+    static void addObsolete(PendingWrites writes, GoneMessage change) {
+        writes.put(key(Keys.OBSOLETE, change), new byte[0]);
+    }
+
+    static void removeObsolete(PendingWrites writes, GoneMessage change) {
+        writes.remove(key(Keys.OBSOLETE, change));
+    }
+
+    private static byte[] key(byte table, GoneMessage gone) {
         return Bytes.concat(
-                Keys.numbered(Keys.GONE, gone.getDueMs(), gone.getSerial()),
+                Keys.numbered(table, gone.getDueMs(), gone.getSerial()),
                 gone.getChannelBytes().toByteArray());
     }
 

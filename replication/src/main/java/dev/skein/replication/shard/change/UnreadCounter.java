@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.shard.change.MessageLists.Listed;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
@@ -33,17 +34,22 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         ChangeRows rows = new ChangeRows(view, head);
         ByteString reader = Label.user(ChannelKey.of(channel), user);
         long read = rows.readThrough(reader);
-        long unread = 0;
-        long rowsLeft = (1L + PASSED_PER_COUNTED) * unreadMax;
-        try (Cursor originals = rows.originals(read + 1, head.lastSerial)) {
-            while (unread <= unreadMax && originals.next() && --rowsLeft >= 0) {
-                Original original = Original.read(originals.value());
-                boolean own = original.message().label().user().equals(reader);
-                unread += own || original.expiresMillis() <= progress.logTime ? 0 : 1;
+        long firstUnread = Math.max(read + 1, head.firstReadable());
+
+        Counting counting = new Counting(MessageLists.user(reader));
+        long unlisted = new MessageLists(head).visit(view, firstUnread, counting::add);
+        if (unlisted >= firstUnread) {
+            try (Cursor originals = rows.originals(firstUnread, unlisted)) {
+                boolean more = true;
+                while (more && originals.next()) {
+                    more = counting.add(Listed.of(Original.read(originals.value())));
+                }
             }
         }
+
+        long unread = counting.unread;
+        long rowsLeft = counting.left;
         long lastUnlabelled = head.firstLabelled() - 1;
-        long firstUnread = Math.max(read + 1, head.firstReadable());
         if (firstUnread <= lastUnlabelled && unread <= unreadMax && rowsLeft >= 0) {
             long from = Math.max(firstUnread, lastUnlabelled - rowsLeft + 1);
             unread += ReadableMessages.count(view, head, from, lastUnlabelled, progress.logTime)
@@ -57,6 +63,25 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
                 .setMore(unread > unreadMax || rowsLeft < 0)
                 .setPosition(Lineage.position(progress.epoch(), head.lastSerial))
                 .build();
+    }
+
+    private final class Counting {
+        private final long reader;
+        long unread;
+        long left = (1L + PASSED_PER_COUNTED) * unreadMax;
+
+        Counting(long reader) {
+            this.reader = reader;
+        }
+
+        /** Returns whether the count goes on. */
+        boolean add(Listed message) {
+            if (--left < 0) {
+                return false;
+            }
+            unread += message.user() == reader || message.expiresMillis() <= progress.logTime ? 0 : 1;
+            return unread <= unreadMax;
+        }
     }
 
     private long countOwn(String channel, long first, long last) {

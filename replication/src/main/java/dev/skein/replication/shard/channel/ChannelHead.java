@@ -237,9 +237,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         return marks.firstGap() != 0 && marks.firstGap() <= serial;
     }
 
-    /** No message that has left the index is newer than this; 0 if none has left. */
+    /** No message that has left the index is newer than this; 0 if none has left. Compacted changes do not count. */
     public long unindexedMillis() {
-        return Math.max(firstSerial > 1 ? Math.max(1, trimmedTime) : 0, marks.holeMillis());
+        return Math.max(firstSerial > 1 ? Math.max(1, trimmedTime) : 0, hasLabels() ? 0 : marks.holeMillis());
     }
 
     boolean mayHaveHoles() {

@@ -126,7 +126,7 @@ public final class Deletions {
                 return;
             }
             if (!run.slices().isEmpty()) {
-                holes.hidden(head, run.index());
+                holes.hidden(head, run.index(), cause);
                 removals.release(head, run, first, last, cause);
             }
             next = run.lastSerial() + 1;
@@ -134,7 +134,7 @@ public final class Deletions {
     }
 
     private void release(ChannelHead head, long index, RemovalCause cause) {
-        holes.hidden(head, index);
+        holes.hidden(head, index, cause);
         removals.release(index, cause);
     }
 }

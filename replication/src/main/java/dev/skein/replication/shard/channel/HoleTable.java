@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Turns runs into {@link Hole}s once gaps hide them, so that a latest-per-key channel costs what its live values cost.
- * Restored runs and those from below feature level 7 keep their place in the index. Owned by the apply thread.
+ * Turns runs into {@link Hole}s once gaps hide them, so that a latest-per-key channel or a compacted room costs what
+ * its present state costs. Restored runs and those from below feature level 7 keep their place in the index. Owned by the apply thread.
  */
 final class HoleTable {
 
@@ -30,9 +30,11 @@ final class HoleTable {
     }
 
     /** A gap hides a message of a run that is in no hole. The caller marks the head as changed. */
-    void hidden(ChannelHead head, long index) {
-        if (progress.hasLevel(FeatureLevel.COMBINED)
-                && progress.policy.getRetention().getLatestPerKey()) {
+    void hidden(ChannelHead head, long index, RemovalCause cause) {
+        boolean compacted = cause == RemovalCause.REPLACED_BY_MARKER || cause == RemovalCause.COMPACTED;
+        if (compacted
+                || (progress.hasLevel(FeatureLevel.COMBINED)
+                        && progress.policy.getRetention().getLatestPerKey())) {
             candidates.computeIfAbsent(index, first -> new HashMap<>()).put(ChannelKey.of(head.name()), head);
         }
     }

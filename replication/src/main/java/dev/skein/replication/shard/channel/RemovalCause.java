@@ -16,6 +16,12 @@ public enum RemovalCause {
     WITH_TRIMMED_ORIGINAL,
     /** They are edits and appends that had reached their limit, and a further edit has replaced them. */
     REPLACED_BY_EDIT,
+    /** They are read markers, and the same user has sent a later one. */
+    REPLACED_BY_MARKER,
+    /** They are deletions or withdrawn reactions, and readers have had time to see them. */
+    COMPACTED,
+    /** A moderator has removed their reaction for all users. */
+    REACTION_CLEARED,
     /** A dead letter was retracted, or has reached its end of life. */
     LETTER_ENDED,
     /** The backup that is being restored had lost them already. */

@@ -56,6 +56,17 @@ public final class ConsumerReader {
         }
     }
 
+    /** Every group is done with all messages before this log time. Otherwise like {@link #load}. */
+    public long doneBeforeMillis() {
+        try (StoreView view = guard.view(store)) {
+            return headers().keySet().stream()
+                    .flatMap(group -> find(view, group).stream())
+                    .mapToLong(group -> Backlog.oldestMillis(view, group))
+                    .min()
+                    .orElse(Backlog.NONE);
+        }
+    }
+
     /** Begins to read the groups' progress for a backup. */
     public BacklogExport backlogs() {
         return new BacklogExport(() -> guard.view(store), headers());

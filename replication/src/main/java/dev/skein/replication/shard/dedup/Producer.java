@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.dedup;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Limits;
 import dev.skein.replication.shard.row.RecentRow;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
@@ -23,6 +24,9 @@ public final class Producer extends RecentRow<ByteString> {
     /** Whether it has sent a section at feature level 8. Until then it may be any user's. */
     boolean attributed;
 
+    /** It is forgotten after so long a silence. */
+    long idleMillis = Limits.PRODUCER_IDLE_MS_MAX;
+
     /** Not part of the row. */
     final SectionStarts sections = new SectionStarts();
 
@@ -42,6 +46,7 @@ public final class Producer extends RecentRow<ByteString> {
         producer.rememberedFrom = reader.number();
         producer.checkTime = reader.number();
         producer.attributed = reader.hasMore() && reader.number() != 0;
+        producer.idleMillis = reader.hasMore() ? reader.number() : Limits.PRODUCER_IDLE_MS_MAX;
         return producer;
     }
 
@@ -56,6 +61,14 @@ public final class Producer extends RecentRow<ByteString> {
                 .number(lastTime)
                 .number(rememberedFrom)
                 .number(checkTime);
+        if (idleMillis != Limits.PRODUCER_IDLE_MS_MAX) {
+            return row.number(attributed ? 1 : 0).number(idleMillis).done();
+        }
         return (attributed ? row.number(1) : row).done();
+    }
+
+    /** Checks are due the longest idle time after their key's time, so a shorter one moves the key back. */
+    long checkTimeAfter(long millis) {
+        return Math.max(0, millis + idleMillis - Limits.PRODUCER_IDLE_MS_MAX);
     }
 }

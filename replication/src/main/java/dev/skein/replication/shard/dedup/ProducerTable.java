@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.dedup;
 
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
@@ -49,12 +50,12 @@ public final class ProducerTable {
     private final Progress progress;
     private final RecentRows<ByteString, Producer> producers = new RecentRows<>(() -> RECENT_MAX, this::stored);
 
-    private final ProducerChecks checks;
+    private final TimedKeys checks;
 
     public ProducerTable(PendingWrites writes, Progress progress) {
         this.writes = writes;
         this.progress = progress;
-        this.checks = new ProducerChecks(writes);
+        this.checks = new TimedKeys(writes, Keys.PRODUCER_CHECKS);
     }
 
     /** Whether a message of a section is the one that a remembered mark stands for. */
@@ -91,7 +92,7 @@ public final class ProducerTable {
         Producer producer = known(id);
         if (producer == null) {
             Producer earlier = unattributed(section);
-            producer = start(id);
+            producer = start(id, idleMillis(section));
             if (earlier != null) {
                 copySections(earlier, producer);
             }
@@ -166,7 +167,7 @@ public final class ProducerTable {
             if (first == null || progress.logTime < dueTime(first)) {
                 return;
             }
-            rows += checkSilence(Keys.checkedProducer(first), first);
+            rows += checkSilence(Keys.timedId(first), first);
         }
     }
 
@@ -249,10 +250,17 @@ public final class ProducerTable {
         return Producer.read(id, writes.get(Keys.producer(id)));
     }
 
-    private Producer start(ByteString id) {
+    private long idleMillis(SectionView section) {
+        return section.producerIdleMillis() == 0 || !progress.hasLevel(FeatureLevel.CROWDS)
+                ? Limits.PRODUCER_IDLE_MS_MAX
+                : UnsignedLongs.min(section.producerIdleMillis(), Limits.PRODUCER_IDLE_MS_MAX);
+    }
+
+    private Producer start(ByteString id, long idleMillis) {
         Producer producer = producers.get(id);
+        producer.idleMillis = idleMillis;
         if (producer.last == 0) {
-            producer.checkTime = progress.logTime;
+            producer.checkTime = producer.checkTimeAfter(progress.logTime);
             checks.add(producer.checkTime, id);
         } else {
             removeSections(producer, producer.last);
@@ -264,7 +272,7 @@ public final class ProducerTable {
     }
 
     private boolean isSilent(Producer producer) {
-        return progress.logTime - producer.lastTime > Limits.PRODUCER_IDLE_MS_MAX;
+        return progress.logTime - producer.lastTime > producer.idleMillis;
     }
 
     /** Looks at a producer again later, or removes it. Returns how many of its rows that took, at least 1. */
@@ -272,7 +280,7 @@ public final class ProducerTable {
         checks.remove(checkKey);
         Producer producer = producers.get(id);
         if (producer.last != 0 && !isSilent(producer)) {
-            producer.checkTime = producer.lastTime;
+            producer.checkTime = producer.checkTimeAfter(producer.lastTime);
             checks.add(producer.checkTime, id);
             producers.changed(producer);
             return 1;

@@ -4,7 +4,7 @@ import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.proto.error.v1.Error;
 import java.util.List;
 
-/** What the channels said to the new messages of a section. Both consume the section's sequences and are remembered. */
+/** What the channels said to the new messages of a section. Unless postponed, it consumes their sequences. */
 public sealed interface Publication {
 
     /**
@@ -20,4 +20,7 @@ public sealed interface Publication {
      * @param error why
      */
     record Denied(Error error) implements Publication {}
+
+    /** Refused for now. It is not remembered, so a user who is refused in a loop leaves no rows. */
+    record Postponed(Error error) implements Publication {}
 }

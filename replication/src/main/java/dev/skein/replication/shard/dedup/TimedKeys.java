@@ -9,28 +9,32 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@link Keys#PRODUCER_CHECKS} as a queue ordered by time. Its first keys are read ahead, because a cursor
+ * A table of {@link Keys#timed} keys as a queue ordered by time. Its first keys are read ahead, because a cursor
  * costs more than applying an entry, and one from the table's start would pass every deleted row. Owned by the apply
  * thread.
  */
-final class ProducerChecks {
+final class TimedKeys {
 
     private static final int AHEAD_MAX = 64;
-    private static final byte[] END = Keys.end(Keys.PRODUCER_CHECKS);
 
     private final PendingWrites writes;
+    private final byte table;
+    private final byte[] end;
 
     /** Every key of the table below {@link #readTo}. */
     private final TreeSet<byte[]> ahead = new TreeSet<>(Arrays::compareUnsigned);
 
-    private byte[] readTo = Keys.start(Keys.PRODUCER_CHECKS);
+    private byte[] readTo;
 
-    ProducerChecks(PendingWrites writes) {
+    TimedKeys(PendingWrites writes, byte table) {
         this.writes = writes;
+        this.table = table;
+        this.readTo = Keys.start(table);
+        this.end = Keys.end(table);
     }
 
-    void add(long timeMillis, ByteString producer) {
-        byte[] key = Keys.producerCheck(timeMillis, producer);
+    void add(long timeMillis, ByteString id) {
+        byte[] key = Keys.timed(table, timeMillis, id);
         writes.put(key, new byte[0]);
         if (Arrays.compareUnsigned(key, readTo) < 0) {
             ahead.add(key);
@@ -43,13 +47,13 @@ final class ProducerChecks {
 
     /** The earliest key; null when the table is empty. */
     byte @Nullable [] first() {
-        if (ahead.isEmpty() && !Arrays.equals(readTo, END)) {
-            try (Cursor rows = writes.ascending(readTo, END)) {
+        if (ahead.isEmpty() && !Arrays.equals(readTo, end)) {
+            try (Cursor rows = writes.ascending(readTo, end)) {
                 while (ahead.size() < AHEAD_MAX && rows.next()) {
                     ahead.add(rows.key());
                 }
             }
-            readTo = ahead.size() < AHEAD_MAX ? END : Keys.after(ahead.last());
+            readTo = ahead.size() < AHEAD_MAX ? end : Keys.after(ahead.last());
         }
         return ahead.isEmpty() ? null : ahead.first();
     }

@@ -82,11 +82,11 @@ public final class LetterTables implements RemovalListener {
     public void hidden(ChannelHead head, HistoryGap gap, RemovalCause cause) {
         boolean retracts =
                 switch (cause) {
-                    case DELETED_BY_CHANGE, WITH_ORIGINAL, REPLACED_BY_EDIT -> true;
+                    case DELETED_BY_CHANGE, WITH_ORIGINAL, REPLACED_BY_EDIT, REACTION_CLEARED -> true;
                     // A letter outlives its original, so removed(), keyed() and remove() act even if nothing is hidden.
                     case DELETED, SUPERSEDED, LETTER_ENDED -> false;
                     // A letter has its own time to live, and retention and restores leave it alone.
-                    case EXPIRED, WITH_TRIMMED_ORIGINAL, RESTORED -> false;
+                    case EXPIRED, WITH_TRIMMED_ORIGINAL, RESTORED, REPLACED_BY_MARKER, COMPACTED -> false;
                 };
         if (retracts && summary.getWatches() > 0) {
             watches.queue(WatchTable.only(head.channel(), gap.getFirstSerial(), progress.logTime).toBuilder()

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listeners for events of type {@code E}, by channel {@code K}. Thread-safe; only the apply thread delivers. */
+/** Listeners for events of type {@code E}, by channel {@code K}. Thread-safe; one thread delivers at a time. */
 public final class ChannelListeners<K, E> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChannelListeners.class);

@@ -109,6 +109,18 @@ public final class Keys {
     /** Time, serial, channel name: when to remove the changes of a message that is gone. Replicas may differ in it. */
     public static final byte GONE = 'q';
 
+    /** Time, serial, channel name: a deletion or a withdrawn reaction that is to be compacted. Like {@link #GONE}. */
+    public static final byte OBSOLETE = 'r';
+
+    /** Channel name, last serial to a list of original messages: see {@code MessageLists}. Derived from labels. */
+    public static final byte MESSAGE_LISTS = 'h';
+
+    /** Hash of a channel and a user to the time of their last message, and the end of their pause. From level 8 on. */
+    public static final byte PAUSES = 'p';
+
+    /** End of a pause, its hash: when to remove the row of {@link #PAUSES}. */
+    public static final byte PAUSE_ENDS = 'u';
+
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
 
@@ -197,12 +209,16 @@ public final class Keys {
         return key.array();
     }
 
-    public static byte[] producerCheck(long time, ByteString producer) {
-        ByteBuffer key = ByteBuffer.allocate(1 + Long.BYTES + PRODUCER_BYTES)
-                .put(PRODUCER_CHECKS)
-                .putLong(time);
-        producer.copyTo(key);
+    /** A key of {@link #PRODUCER_CHECKS} or {@link #PAUSE_ENDS}. */
+    public static byte[] timed(byte table, long time, ByteString id) {
+        ByteBuffer key =
+                ByteBuffer.allocate(1 + Long.BYTES + id.size()).put(table).putLong(time);
+        id.copyTo(key);
         return key.array();
+    }
+
+    public static byte[] pause(ByteString hash) {
+        return of(PAUSES, hash, 0).array();
     }
 
     public static byte[] sequence(ByteString producer, long sequence) {
@@ -314,7 +330,7 @@ public final class Keys {
     }
 
     private static ByteBuffer of(byte table, ByteString holder, int more) {
-        ByteBuffer key = ByteBuffer.allocate(1 + HOLDER_BYTES + more).put(table);
+        ByteBuffer key = ByteBuffer.allocate(1 + holder.size() + more).put(table);
         holder.copyTo(key);
         return key;
     }
@@ -344,9 +360,9 @@ public final class Keys {
         return channel.isAt(key, HEAD_NAME_AT, key.length - 1);
     }
 
-    /** Producer of a {@link #PRODUCER_CHECKS} key. */
-    public static ByteString checkedProducer(byte[] key) {
-        return ByteString.copyFrom(key, 1 + Long.BYTES, PRODUCER_BYTES);
+    /** The id of a {@link #timed} key. */
+    public static ByteString timedId(byte[] key) {
+        return ByteString.copyFrom(key, 1 + Long.BYTES, key.length - 1 - Long.BYTES);
     }
 
     /** The next key in order: turns an inclusive bound into an exclusive one and the other way round. */

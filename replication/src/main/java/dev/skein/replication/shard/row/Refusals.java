@@ -55,6 +55,21 @@ public final class Refusals {
                 .build();
     }
 
+    public static Error slowMode(boolean marker, long sinceMillis, long pauseMillis, long waitMillis) {
+        String name = "time since this user's last " + (marker ? "read marker" : "message") + " in the channel";
+        return Errors.of(
+                        Reason.REASON_SLOW_MODE,
+                        Checks.text(name, sinceMillis + "ms", "at least " + pauseMillis + "ms"))
+                .toBuilder()
+                .setRetryAfterMs((int) waitMillis)
+                .build();
+    }
+
+    /** The node that has set {@code only_retry} knows the limit, and replaces this. */
+    public static Error noRetry() {
+        return Errors.of(Reason.REASON_QUOTA_EXCEEDED, "the user is over a limit; retry after a pause");
+    }
+
     public static Error holders() {
         return Errors.overloaded(
                 Checks.text("holders", Limits.PRESENCE_HOLDERS_MAX + 1, "at most " + Limits.PRESENCE_HOLDERS_MAX),

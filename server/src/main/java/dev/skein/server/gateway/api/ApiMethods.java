@@ -19,6 +19,7 @@ import dev.skein.proto.edge.v1.PresenceStatsRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.FoldedHistories;
 import dev.skein.server.gateway.channel.Histories;
@@ -102,25 +103,26 @@ final class ApiMethods {
             Function<String, @Nullable Error> check,
             Supplier<CompletableFuture<ApiAnswer>> read) {
         return caller.rights()
-                .approveRead(List.of(channel), true, parts.loops().here(0), () -> check.apply(channel))
+                .approveRead(
+                        new PartialRead<>(List.of(channel)), true, parts.loops().here(0), () -> check.apply(channel))
                 .thenCompose(denied -> denied == null ? read.get() : ApiAnswer.refused(denied));
     }
 
     CompletableFuture<ApiAnswer> foldedHistory(Caller caller, ApiFoldedHistoryRequest request) {
-        return read(caller, List.of(request.getChannel()), request.getUser(), () -> new FoldedHistories(
-                        parts, Requester.of(caller))
-                .page(request, request.getUser()));
+        return read(
+                new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
+                () -> new FoldedHistories(parts, Requester.of(caller)).page(request, request.getUser()));
     }
 
     CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {
-        return read(caller, request.getChannelsList(), request.getUser(), () -> new FoldedHistories(
+        PartialRead<Error> read = new PartialRead<>(request.getChannelsList());
+        return read(new ChangeRights(caller).mayCount(read, request.getUser()), () -> new FoldedHistories(
                         parts, Requester.of(caller))
-                .unread(request, request.getUser()));
+                .unread(read, Refusal::of, request.getLocal(), request.getUser()));
     }
 
     private static <T extends Message> CompletableFuture<ApiAnswer> read(
-            Caller caller, List<String> channels, String user, Supplier<CompletableFuture<T>> read) {
-        dev.skein.proto.error.v1.Error denied = new ChangeRights(caller).mayRead(channels, user);
+            @Nullable Error denied, Supplier<CompletableFuture<T>> read) {
         return denied != null
                 ? ApiAnswer.refused(denied)
                 : read.get()

@@ -31,6 +31,7 @@ import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -119,13 +120,31 @@ public final class ClientPortHooks implements ChannelHooks {
         public void read(
                 List<String> channels, boolean content, Runnable approved, Consumer<ChannelHooks.Denial> denied) {
             client.attach(caller.connectionClaims().meta());
-            client.read(caller.user(), channels, content, outcome -> {
-                if (outcome instanceof HookOutcome.Approved) {
-                    approved.run();
-                } else {
-                    denied.accept(denial(outcome));
-                }
-            });
+            client.read(caller.user(), channels, content, outcome -> decided(outcome, approved, denied));
+        }
+
+        @Override
+        public void count(
+                List<String> channels,
+                BiConsumer<String, Error> leftOut,
+                Runnable done,
+                Consumer<ChannelHooks.Denial> failed) {
+            client.attach(caller.connectionClaims().meta());
+            client.read(
+                    caller.user(),
+                    channels,
+                    false,
+                    (channel, refusal) ->
+                            leftOut.accept(channel, denial(refusal).error()),
+                    outcome -> decided(outcome, done, failed));
+        }
+
+        private static void decided(HookOutcome outcome, Runnable approved, Consumer<ChannelHooks.Denial> denied) {
+            if (outcome instanceof HookOutcome.Approved) {
+                approved.run();
+            } else {
+                denied.accept(denial(outcome));
+            }
         }
 
         @Override

@@ -1,17 +1,21 @@
 package dev.skein.server.gateway.channel;
 
 import com.google.common.collect.Lists;
-import dev.skein.proto.client.v1.CountUnreadRequest;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryResult;
-import dev.skein.proto.edge.v1.ApiUnreadRequest;
+import dev.skein.proto.edge.v1.ApiUnread;
 import dev.skein.proto.edge.v1.ApiUnreadResult;
+import dev.skein.proto.edge.v1.Error;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.peer.Requester;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Folded history and unread counts for clients and the server API, after the permissions were checked. Thread-safe. */
 public record FoldedHistories(EdgeParts parts, Requester requester) {
@@ -32,18 +36,24 @@ public record FoldedHistories(EdgeParts parts, Requester requester) {
                 .thenApply(request.getOutline() ? ApiChanges::outline : ApiChanges::page);
     }
 
-    public CompletableFuture<ApiUnreadResult> unread(ApiUnreadRequest request, String user) {
-        CountUnreadRequest count = CountUnreadRequest.newBuilder()
-                .addAllChannels(Lists.transform(request.getChannelsList(), PrivateChannels::normalize))
-                .setLocal(request.getLocal())
-                .setUser(user)
-                .build();
-        return parts.folded().onBehalfOf(requester).unread(count).thenApply(response -> {
-            ApiUnreadResult.Builder result = ApiUnreadResult.newBuilder();
-            for (int i = 0; i < response.getCountsCount(); i++) {
-                result.addCounts(ApiChanges.count(request.getChannels(i), response.getCounts(i)));
-            }
-            return result.build();
-        });
+    /** Counts the channels that remain of a read, and reports the refused ones. */
+    public <E> CompletableFuture<ApiUnreadResult> unread(
+            PartialRead<E> read, Function<E, Error> inProtocol, boolean local, String user) {
+        List<String> written = read.remaining();
+        return parts.folded()
+                .onBehalfOf(requester)
+                .unread(
+                        new PartialRead<>(List.copyOf(Lists.transform(written, PrivateChannels::normalize))),
+                        local,
+                        user)
+                .thenApply(response -> {
+                    List<ApiUnread> counts = new ArrayList<>();
+                    response.getCountsList()
+                            .forEach(count -> counts.add(ApiChanges.count(written.get(counts.size()), count)));
+                    return ApiUnreadResult.newBuilder()
+                            .addAllCounts(read.merge(
+                                    counts, (channel, error) -> ApiChanges.uncounted(channel, inProtocol.apply(error))))
+                            .build();
+                });
     }
 }

@@ -112,7 +112,7 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
             refuse(denied);
             return;
         }
-        if (closed || !sessions.charge(this, share())) {
+        if (closed || !sessions.charge(this, caller)) {
             return;
         }
         sessions.feeds().add(user(), this);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientHooks {
 
-    private static final HookOutcome NOT_ASKED = new HookOutcome.Approved(HookResult.getDefaultInstance(), false);
+    static final HookOutcome NOT_ASKED = new HookOutcome.Approved(HookResult.getDefaultInstance(), false);
 
     private final Hooks hooks;
     private final Loop loop;
@@ -136,6 +136,16 @@ public final class ClientHooks {
 
     /** Asks the subscribe hook about a read of channels that all have one. The first refusal is the outcome. */
     public void read(String user, List<String> channels, boolean content, Consumer<HookOutcome> then) {
+        read(user, channels, content, null, then);
+    }
+
+    /** The same, but with {@code leftOut} a permanent refusal goes there, and does not decide. */
+    public void read(
+            String user,
+            List<String> channels,
+            boolean content,
+            @Nullable BiConsumer<String, HookOutcome.Refused> leftOut,
+            Consumer<HookOutcome> then) {
         BiConsumer<String, Consumer<HookOutcome>> ask = (channel, answered) -> {
             Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel));
             Call call = new Call(
@@ -146,7 +156,9 @@ public final class ClientHooks {
             call.sharesLimit = !user.isEmpty();
             enqueue(call);
         };
-        if (!new ReadApproval(ask, hooks.approvals(), time, user, then).start(channels, content)) {
+        if (!new ReadApproval(ask, hooks.approvals(), time, user, then)
+                .leavingOut(leftOut)
+                .start(channels, content)) {
             // A marker must not overtake the publishes that wait for their hook.
             String first = channels.get(0);
             Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, first));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the subscribe hook whether a user who is not subscribed may read some channels. Only a few requests are under
@@ -23,6 +24,7 @@ final class ReadApproval {
     private final String user;
     private final Consumer<HookOutcome> then;
     private final Queue<String> unasked = new ArrayDeque<>();
+    private @Nullable BiConsumer<String, HookOutcome.Refused> leftOut;
     private boolean reusable;
     private int inFlight;
     private boolean decided;
@@ -46,6 +48,12 @@ final class ReadApproval {
         this.then = then;
     }
 
+    /** Reports each permanent refusal here, and goes on with the other channels. Null: the first one decides. */
+    ReadApproval leavingOut(@Nullable BiConsumer<String, HookOutcome.Refused> refused) {
+        leftOut = refused;
+        return this;
+    }
+
     /** Returns false, and reports nothing, if all of them are approved already. */
     boolean start(List<String> channels, boolean content) {
         reusable = !content;
@@ -59,29 +67,38 @@ final class ReadApproval {
             String channel = unasked.remove();
             if (!reusable || !recent.has(user, channel, time.wallMillis())) {
                 inFlight++;
-                ask.accept(channel, this::answered);
+                ask.accept(channel, outcome -> answered(channel, outcome));
             }
         }
     }
 
-    private void answered(HookOutcome outcome) {
+    private void answered(String channel, HookOutcome outcome) {
         inFlight--;
+        HookOutcome.Refused refusal = refusal(outcome);
+        if (refusal != null && (leftOut == null || refusal.error().getTemporary())) {
+            decide(refusal);
+        } else if (!decided) {
+            if (refusal != null && leftOut != null) {
+                leftOut.accept(channel, refusal);
+            }
+            askMore();
+            if (inFlight == 0) {
+                decide(refusal == null ? outcome : ClientHooks.NOT_ASKED);
+            }
+        }
+    }
+
+    private HookOutcome.@Nullable Refused refusal(HookOutcome outcome) {
         if (outcome instanceof HookOutcome.Disconnected disconnected) {
             // The client has not tried to subscribe, so only its read fails.
             Farewell farewell = disconnected.farewell();
             Refusal refusal = farewell.isTemporary() ? Refusal.INTERNAL : Refusal.PERMISSION_DENIED;
-            decide(new HookOutcome.Refused(refusal.error(farewell.reason())));
-        } else if (!(outcome instanceof HookOutcome.Approved approval)) {
-            decide(outcome);
-        } else if (approval.expiresMs() <= time.wallMillis()) {
-            decide(new HookOutcome.Refused(Refusal.EXPIRED.error()));
-        } else {
-
-            askMore();
-            if (inFlight == 0) {
-                decide(approval);
-            }
+            return new HookOutcome.Refused(refusal.error(farewell.reason()));
         }
+        if (outcome instanceof HookOutcome.Approved approval) {
+            return approval.expiresMs() <= time.wallMillis() ? new HookOutcome.Refused(Refusal.EXPIRED.error()) : null;
+        }
+        return (HookOutcome.Refused) outcome;
     }
 
     private void decide(HookOutcome outcome) {

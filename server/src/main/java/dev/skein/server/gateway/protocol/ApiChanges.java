@@ -15,6 +15,7 @@ import dev.skein.proto.edge.v1.ApiChange;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryResult;
 import dev.skein.proto.edge.v1.ApiPublication;
 import dev.skein.proto.edge.v1.ApiUnread;
+import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HookRequest;
 import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.proto.edge.v1.MessageOutline;
@@ -116,7 +117,14 @@ public final class ApiChanges {
         return outline.build();
     }
 
+    public static ApiUnread uncounted(String written, Error why) {
+        return ApiUnread.newBuilder().setChannel(written).setError(why).build();
+    }
+
     public static ApiUnread count(String written, UnreadCount count) {
+        if (count.hasError()) {
+            return uncounted(written, Refusal.of(count.getError()));
+        }
         return ApiUnread.newBuilder()
                 .setChannel(written)
                 .setRead(count.getRead())

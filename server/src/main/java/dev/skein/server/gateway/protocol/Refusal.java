@@ -23,7 +23,8 @@ public enum Refusal {
     TARGET_NOT_FOUND(192, false, "target not found"),
     NOT_AUTHOR(193, false, "not the author"),
     VERSION_CONFLICT(194, false, "version conflict"),
-    TOO_MANY_CHANGES(195, false, "too many changes");
+    TOO_MANY_CHANGES(195, false, "too many changes"),
+    SLOW_MODE(196, false, "slow mode");
 
     private final int code;
     private final boolean temporary;
@@ -51,7 +52,12 @@ public enum Refusal {
 
     /** What a refusal of the service is here. */
     public static Error of(dev.skein.proto.error.v1.Error refused) {
-        return of(refused.getReason()).error(refused.getText());
+        Error error = of(refused.getReason()).error(refused.getText());
+        boolean isLimit =
+                refused.getReason() == Reason.REASON_QUOTA_EXCEEDED || refused.getReason() == Reason.REASON_SLOW_MODE;
+        return isLimit
+                ? error.toBuilder().setRetryAfterMs(refused.getRetryAfterMs()).build()
+                : error;
     }
 
     public static Refusal of(Reason reason) {
@@ -73,6 +79,7 @@ public enum Refusal {
             case REASON_NOT_AUTHOR -> NOT_AUTHOR;
             case REASON_VERSION_CONFLICT -> VERSION_CONFLICT;
             case REASON_TOO_MANY_CHANGES -> TOO_MANY_CHANGES;
+            case REASON_SLOW_MODE -> SLOW_MODE;
             default -> INTERNAL;
         };
     }

@@ -16,6 +16,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.ChannelRules;
@@ -116,10 +117,15 @@ final class Asking {
     private void approveMarker(ClientPublish request) {
         if (passesBeforeHook(request)) {
             held++;
-            readHooks.ask(request.commandId(), List.of(request.channel()), false, () -> release(request), () -> {
-                held--;
-                end(request.data().size());
-            });
+            readHooks.ask(
+                    request.commandId(),
+                    new PartialRead<>(List.of(request.channel())),
+                    false,
+                    () -> release(request),
+                    () -> {
+                        held--;
+                        end(request.data().size());
+                    });
         }
     }
 
@@ -188,7 +194,7 @@ final class Asking {
         }
         Caller caller = session.credential().caller();
         Error denied = caller == null ? null : caller.may(ChangeRights.permission(request.change()), channel);
-        denied = denied == null ? unknownNamespace(channel) : denied;
+        denied = denied == null ? refusalByNamespace(channel) : denied;
         denied = denied == null && caller != null
                 ? caller.mayCallHook(request.data().size())
                 : denied;
@@ -199,10 +205,15 @@ final class Asking {
         return Refusal.of(denied);
     }
 
-    private @Nullable Error unknownNamespace(String channel) {
+    private @Nullable Error refusalByNamespace(String channel) {
         try {
-            parts.shards().locate(PrivateChannels.normalize(channel));
-            return null;
+            String namespace = parts.shards()
+                    .locate(PrivateChannels.normalize(channel))
+                    .name()
+                    .namespace();
+            return parts.publishing()
+                    .limits()
+                    .flooding(namespace, session.credential().requester().share());
         } catch (ReplicationException unknown) {
             return unknown.error();
         }
@@ -271,7 +282,7 @@ final class Asking {
             String channel,
             Supplier<CompletableFuture<Histories.Answer>> read,
             Consumer<Histories.Answer.Page> reply) {
-        readAll(commandId, List.of(channel), true, read, answer -> {
+        readAll(commandId, new PartialRead<>(List.of(channel)), true, read, answer -> {
             if (answer instanceof Histories.Answer.Refused refused) {
                 session.client().refuse(commandId, refused.error());
             } else if (answer instanceof Histories.Answer.Page page) {
@@ -280,19 +291,17 @@ final class Asking {
         });
     }
 
-    /** Runs a read of these channels, if the client may read their history. Unread counts are no content. */
+    /** Runs a read of those channels whose history the client may read, if there are any. Unread counts are no content. */
     <T> void readAll(
             int commandId,
-            List<String> channels,
+            PartialRead<dev.skein.proto.edge.v1.Error> channels,
             boolean content,
             Supplier<CompletableFuture<T>> read,
             Consumer<T> reply) {
         Caller caller = session.credential().caller();
-        dev.skein.proto.edge.v1.Error unruly = null;
-        for (int i = 0; unruly == null && i < channels.size(); i++) {
-            unruly = rules(channels.get(i)).refusal(caller, Permission.PERMISSION_HISTORY, follows(channels.get(i)));
-        }
-        Error denied = unruly != null || caller == null ? null : caller.mayRead(channels);
+        channels.check(channel -> rules(channel).refusal(caller, Permission.PERMISSION_HISTORY, follows(channel)));
+        dev.skein.proto.edge.v1.Error unruly = channels.failure();
+        Error denied = unruly != null || caller == null ? null : caller.mayRead(channels.remaining());
         if (unruly != null) {
             session.client().refuse(commandId, unruly);
         } else if (denied != null) {

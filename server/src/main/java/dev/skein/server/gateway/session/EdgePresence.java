@@ -9,6 +9,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
@@ -181,7 +182,8 @@ final class EdgePresence {
         } else {
             inFlight++;
             Runnable read = () -> question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));
-            new ReadHooks(parts, session).ask(commandId, List.of(channel), true, read, () -> inFlight--);
+            new ReadHooks(parts, session)
+                    .ask(commandId, new PartialRead<>(List.of(channel)), true, read, () -> inFlight--);
         }
     }
 

@@ -12,6 +12,7 @@ import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.proto.edge.v1.SubscribeResult;
 import dev.skein.proto.edge.v1.UnsubscribeResult;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.config.HookConfig.Event;
@@ -409,7 +410,8 @@ public final class EdgeSession implements Live {
     }
 
     private void admitted(int commandId, ConnectRequest request, ByteString data) {
-        if (!shared.registry().charge(this, credential.requester().share())) {
+        if (!shared.registry()
+                .charge(this, credential.requester().share(), Caller.connectionsMaxOf(credential.caller()))) {
             return;
         }
         state = State.CONNECTING;

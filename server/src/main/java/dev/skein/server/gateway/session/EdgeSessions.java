@@ -6,6 +6,7 @@ import dev.skein.proto.node.v1.DescribeEdgeResponse;
 import dev.skein.proto.node.v1.EdgeChannel;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.UserStreams;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.audit.Audit;
@@ -96,8 +97,8 @@ public final class EdgeSessions implements GatewayCalls {
     }
 
     /** See {@link SessionRegistry#charge}. */
-    public boolean charge(Live live, long share) {
-        return registry.charge(live, share);
+    public boolean charge(Live live, @Nullable Caller caller) {
+        return registry.charge(live, Caller.shareOf(caller), Caller.connectionsMaxOf(caller));
     }
 
     public void ended(Live live) {

@@ -11,18 +11,24 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.edge.v1.RpcPublishRequest;
 import dev.skein.server.access.token.PrivateChannels;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What lets a shard recognise the retry of a client's publish, at any gateway.
  *
  * @param producer derived from the user, the channel and the client's secret, so that no client can use another's
  * @param messageId derived from all that the client sent, before a hook changes it
+ * @param idleMillis for how long the shard must remember the silent producer; 0: as long as it can
  */
-record Numbering(ByteString producer, long sequence, long confirmed, String messageId) {
+record Numbering(ByteString producer, long sequence, long confirmed, String messageId, long idleMillis) {
 
     private static final int SECRET_BYTES_MIN = 16;
     private static final int SECRET_BYTES_MAX = 64;
     private static final int ID_BYTES = 16;
+
+    /** It is part of the secret, because a gateway of an earlier release would refuse a new field. */
+    private static final Pattern KEEP_SECONDS = Pattern.compile(";keep=(\\d{1,9})$");
 
     /** The largest integer that JavaScript represents exactly. */
     private static final long SEQUENCE_MAX = (1L << 53) - 1;
@@ -53,11 +59,13 @@ record Numbering(ByteString producer, long sequence, long confirmed, String mess
                 .asBytes();
         // The ids of dead letters begin with another byte.
         producer[0] = 0;
+        Matcher keep = KEEP_SECONDS.matcher(request.getProducer());
         return new Numbering(
                 ByteString.copyFrom(producer, 0, ID_BYTES),
                 sequence,
                 confirmed,
-                HexFormat.of().formatHex(id, 0, ID_BYTES));
+                HexFormat.of().formatHex(id, 0, ID_BYTES),
+                keep.find() ? 1_000 * Long.parseLong(keep.group(1)) : 0);
     }
 
     /** Numbers the section of this message. */
@@ -65,6 +73,7 @@ record Numbering(ByteString producer, long sequence, long confirmed, String mess
         section.setProducer(producer)
                 .setFirstSequence(sequence)
                 .setConfirmedSequence(confirmed)
+                .setProducerIdleMs(idleMillis)
                 .setCompareIds(true);
     }
 }

@@ -12,6 +12,7 @@ import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.PublishPermit;
+import dev.skein.server.access.Writer;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -19,6 +20,7 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.ArrayDeque;
@@ -155,6 +157,11 @@ final class PublishLine {
         PublishPermit permit = together.get(0).approval == null
                 ? PublishPermit.check(caller, section)
                 : PublishPermit.afterHook(caller, section, channel);
+        if (caller == null) {
+            String user = session.credential().user();
+            permit = permit.withWriter(
+                    Writer.unverified(user.isEmpty() ? session.client().id() : user));
+        }
         underWay = count;
         publisher.publish(permit, Math.max(ATTEMPT_MILLIS_MIN, leftMillis(together.get(0))), outcome -> {
             underWay = 0;
@@ -182,7 +189,9 @@ final class PublishLine {
     private SectionView section(List<Waiting> together) {
         ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
         for (Waiting each : together) {
-            String messageId = each.isEphemeral() && each.request.numbering() == null ? "" : each.messageId;
+            boolean needsId = each.request.numbering() != null
+                    || !(each.isEphemeral() || ChangeKinds.isMarker(each.request.change()));
+            String messageId = needsId ? each.messageId : "";
             MessageBody body = Publications.withChange(
                     Publications.body(each.request.data(), session.client().info(channel), messageId),
                     each.request.change());

@@ -1,10 +1,13 @@
 package dev.skein.server.gateway.session;
 
+import dev.skein.proto.edge.v1.Error;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the subscribe hook about reads and read markers outside the session's subscriptions. Used on its loop. */
@@ -34,14 +37,20 @@ record ReadHooks(EdgeParts parts, SessionParts session) {
         }
     }
 
-    /** Runs {@code approved}, at once if no hook has a say. Otherwise runs {@code refused} and answers the command. */
-    void ask(int commandId, List<String> channels, boolean content, Runnable approved, Runnable refused) {
-        List<String> hooked = channels.stream().filter(this::mustAsk).toList();
+    /**
+     * Runs {@code approved} if a channel remains, at once if no hook has a say. Otherwise runs {@code refused} and
+     * answers the command.
+     */
+    void ask(int commandId, PartialRead<Error> read, boolean content, Runnable approved, Runnable refused) {
+        List<String> hooked = read.remaining().stream().filter(this::mustAsk).toList();
         if (hooked.isEmpty()) {
             approved.run();
             return;
         }
-        session.client().hooks().read(session.credential().user(), hooked, content, outcome -> {
+        BiConsumer<String, HookOutcome.Refused> leftOut = (channel, refusal) -> read.refuse(channel, refusal.error());
+        session.client().hooks().read(session.credential().user(), hooked, content, leftOut, asked -> {
+            Error failure = read.failure();
+            HookOutcome outcome = failure == null ? asked : new HookOutcome.Refused(failure);
             if (outcome instanceof HookOutcome.Approved) {
                 approved.run();
             } else {

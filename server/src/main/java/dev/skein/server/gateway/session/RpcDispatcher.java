@@ -9,10 +9,12 @@ import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiUnreadRequest;
+import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.RPCRequest;
 import dev.skein.proto.edge.v1.RpcHistoryRequest;
 import dev.skein.proto.edge.v1.RpcHistoryResult;
 import dev.skein.proto.edge.v1.RpcPublishRequest;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.FoldedHistories;
 import dev.skein.server.gateway.channel.Histories;
@@ -22,6 +24,7 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import java.util.List;
+import java.util.function.Function;
 
 /** Checks and runs the {@link ReservedMethod}s, and passes other RPCs on to the hook. Used on the session's loop. */
 record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
@@ -94,7 +97,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
         String user = user(request.getUser());
         asking.readAll(
                 commandId,
-                List.of(request.getChannel()),
+                new PartialRead<>(List.of(request.getChannel())),
                 true,
                 () -> new FoldedHistories(parts, session.credential().requester()).page(request, user),
                 page -> reply(commandId, page));
@@ -104,11 +107,13 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
         int count = request.getChannelsCount();
         Checks.check(count <= Limits.UNREAD_CHANNELS_MAX, "channels", count, "1 to " + Limits.UNREAD_CHANNELS_MAX);
         String user = user(request.getUser());
+        PartialRead<Error> read = new PartialRead<>(request.getChannelsList());
         asking.readAll(
                 commandId,
-                request.getChannelsList(),
+                read,
                 false,
-                () -> new FoldedHistories(parts, session.credential().requester()).unread(request, user),
+                () -> new FoldedHistories(parts, session.credential().requester())
+                        .unread(read, Function.identity(), request.getLocal(), user),
                 counts -> reply(commandId, counts));
     }
 

@@ -280,10 +280,13 @@ final class TailRing {
         if (!started) {
             restart(batchEpoch, each.ephemeral() ? each.serial() : each.serial() - 1);
         }
-        if (each.ephemeral() ? each.serial() < lastSerial || isRepeated(each) : each.serial() <= lastSerial) {
+        boolean logged = !each.ephemeral() || !each.stored().getUnlogged();
+        if (each.ephemeral()
+                ? each.serial() < lastSerial || (logged && isRepeated(each))
+                : each.serial() <= lastSerial) {
             return;
         }
-        repeating = false;
+        repeating &= !logged;
         long before = each.ephemeral() ? each.serial() : each.serial() - 1;
         if (before > lastSerial) {
             if (exact) {
@@ -299,7 +302,7 @@ final class TailRing {
             add(each.encoded().size());
         }
         lastSerial = each.serial();
-        newestMillis = each.timeMillis();
+        newestMillis = logged ? each.timeMillis() : newestMillis;
     }
 
     /** Log time never goes back, so what is older was here before. Within a millisecond the bytes tell, and only after a change of source. */

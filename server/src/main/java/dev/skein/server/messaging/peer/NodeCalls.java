@@ -35,6 +35,8 @@ import dev.skein.proto.node.v1.ReadMembersRequest;
 import dev.skein.proto.node.v1.ReadMembersResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.node.v1.ReadUnreadResponse;
+import dev.skein.proto.node.v1.RelayEphemeralRequest;
+import dev.skein.proto.node.v1.RelayEphemeralResponse;
 import dev.skein.proto.node.v1.RemoveMessagesRequest;
 import dev.skein.proto.node.v1.RemoveMessagesResponse;
 import dev.skein.proto.node.v1.ScanShardRequest;
@@ -49,6 +51,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.deletion.LocalRemovals;
+import dev.skein.server.messaging.publish.EphemeralRelay;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.ShardPoll;
@@ -78,6 +81,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final ShardMap shards;
     private final PublisherCounts counts;
     private final ViewerTotals viewers;
+    private final EphemeralRelay relay;
     private final ReaderPool readers;
     private final Loops loops;
     private final Optional<? extends GatewayCalls> edge;
@@ -89,6 +93,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             ShardMap shards,
             PublisherCounts counts,
             ViewerTotals viewers,
+            EphemeralRelay relay,
             ReaderPool readers,
             Loops loops,
             Optional<? extends GatewayCalls> edge) {
@@ -96,6 +101,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
         this.shards = shards;
         this.counts = counts;
         this.viewers = viewers;
+        this.relay = relay;
         this.readers = readers;
         this.loops = loops;
         this.edge = edge;
@@ -164,6 +170,14 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     public void countViewers(CountViewersRequest request, StreamObserver<CountViewersResponse> out) {
         out.onNext(viewers.report(request));
         out.onCompleted();
+    }
+
+    @Override
+    public void relayEphemeral(RelayEphemeralRequest request, StreamObserver<RelayEphemeralResponse> out) {
+        respond(
+                relay.receive(request),
+                error -> RelayEphemeralResponse.newBuilder().setError(error).build(),
+                out);
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.PayloadFormat;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
@@ -42,6 +43,7 @@ final class BodyCheck {
     private @Nullable WireReader header;
     private boolean allNamed = true;
     private boolean anyKeyed;
+    private Change change = Change.getDefaultInstance();
 
     // Of the last body.
     private boolean hasChange;
@@ -79,6 +81,11 @@ final class BodyCheck {
         return allNamed;
     }
 
+    /** The change of a section that has passed; unset if it has only ordinary messages. */
+    Change change() {
+        return change;
+    }
+
     /** Whether any body walked so far has a key. */
     boolean anyKeyed() {
         return anyKeyed;
@@ -95,7 +102,12 @@ final class BodyCheck {
             if ((hasChange || (hasUser && !authored)) && !facts.changes()) {
                 return facts.changesOff();
             }
-            return hasChange ? ChangeCheck.problem(section, MessageBody.parseFrom(section.message(ordinal))) : null;
+            if (!hasChange) {
+                return null;
+            }
+            MessageBody parsed = MessageBody.parseFrom(section.message(ordinal));
+            change = parsed.getChange();
+            return ChangeCheck.problem(section, parsed);
         } catch (WrongField wrong) {
             return invalid(SectionRefusals.messageName(part, place) + wrong.field, wrong.value, wrong.expected);
         } catch (InvalidProtocolBufferException malformed) {

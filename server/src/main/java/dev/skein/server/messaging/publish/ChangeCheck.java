@@ -1,11 +1,14 @@
 package dev.skein.server.messaging.publish;
 
+import com.google.common.base.Utf8;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.wire.Authors;
@@ -32,6 +35,27 @@ final class ChangeCheck {
         }
     }
 
+    /** A valid reaction with normalised emoji. A moderator names a stored spelling, which may predate the option. */
+    static SectionView withNormalReaction(SectionView section, Change change) {
+        String normal = EmojiSpelling.normalize(change.getReaction());
+        if (normal.equals(change.getReaction())
+                || change.getModerator()
+                || Utf8.encodedLength(normal) > Limits.REACTION_BYTES_MAX) {
+            return section;
+        }
+        try {
+            Section.Builder rewritten = Section.parseFrom(section.bytes()).toBuilder();
+            rewritten
+                    .getChannelsBuilder(0)
+                    .getMessagesBuilder(0)
+                    .getChangeBuilder()
+                    .setReaction(normal);
+            return SectionView.of(rewritten);
+        } catch (InvalidProtocolBufferException checkedBefore) {
+            throw new IllegalStateException(checkedBefore);
+        }
+    }
+
     private static void check(Change change) {
         ChangeKind kind = change.getKind();
         String none = "none with " + ChangeKinds.word(kind);
@@ -50,7 +74,7 @@ final class ChangeCheck {
         if (!ChangeKinds.needsAuthor(kind)) {
             Checks.check(
                     change.getExpectedVersion() == 0, "change.expected_version", change.getExpectedVersion(), none);
-            Checks.check(!change.getModerator(), "change.moderator", true, none);
+            Checks.check(!change.getModerator() || ChangeKinds.clearsReaction(change), "change.moderator", true, none);
         }
         Checks.check(
                 !change.getEvenIfGone() || (kind == ChangeKind.CHANGE_KIND_DELETE && change.getModerator()),
@@ -66,7 +90,12 @@ final class ChangeCheck {
         Checks.check(body.getKey().isEmpty(), "key", "set", "none with a change");
         Checks.check(body.getTtlMs() == 0, "ttl_ms", body.getTtlMs(), "none: a change expires with its message");
         Checks.check(
-                ChangeKinds.needsAuthor(kind) || !Authors.user(body).isEmpty(), "user", "none", "a user with " + word);
+                ChangeKinds.needsAuthor(kind)
+                        || body.getChange().getModerator()
+                        || !Authors.user(body).isEmpty(),
+                "user",
+                "none",
+                "a user with " + word);
         if (!ChangeKinds.isRevision(kind)) {
             long headers = body.getHeadersList().stream()
                     .filter(header -> !header.getKey().equals(Authors.HEADER))

@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.publish;
 
 import dev.skein.core.ShardId;
+import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.wire.SectionView;
 
 /**
@@ -8,8 +9,8 @@ import dev.skein.wire.SectionView;
  *
  * @param shard where its channels live
  * @param section what will be proposed, channels with their namespace
- * @param repeatable whether sending it twice has the effect of sending it once: it carries a producer sequence, or a message id
- *     on every stored message
+ * @param repeatable whether sending it twice has the effect of sending it once: it carries a producer sequence
+ *     or a message id on every stored message, or is a read marker
  * @param timeoutMillis how long to try
  */
 public record CheckedPublish(ShardId shard, SectionView section, boolean repeatable, long timeoutMillis) {
@@ -17,6 +18,10 @@ public record CheckedPublish(ShardId shard, SectionView section, boolean repeata
     /** What it holds of the session's limit of bytes. */
     int bytes() {
         return section.size();
+    }
+
+    CheckedPublish with(PublishSection.Builder fields) {
+        return new CheckedPublish(shard, section.with(fields), repeatable, timeoutMillis);
     }
 
     boolean hasProducerOf(CheckedPublish other) {

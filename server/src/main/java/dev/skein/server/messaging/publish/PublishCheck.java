@@ -16,6 +16,7 @@ import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.Errors;
@@ -230,8 +231,15 @@ public final class PublishCheck {
         if (section.size() > Limits.PUBLISH_BYTES_MAX) {
             return new Refused(tooLarge("section bytes", section.size(), "at most " + Limits.PUBLISH_BYTES_MAX));
         }
-        boolean repeatable = !section.producer().isEmpty() || !section.ephemeral() && bodies.allNamed();
+        boolean repeatable = !section.producer().isEmpty()
+                || !section.ephemeral() && bodies.allNamed()
+                || ChangeKinds.isMarker(bodies.change());
         SectionView full = place.hasShortName ? withFullNames(section) : section;
+        if (full != null
+                && ChangeKinds.isReaction(bodies.change().getKind())
+                && shards.rooms(facts.name()).getNormalizeReactions()) {
+            full = ChangeCheck.withNormalReaction(full, bodies.change());
+        }
         return full == null
                 ? new Refused(invalid("section", section.size() + " bytes", "a serialised Section"))
                 : new Passed(

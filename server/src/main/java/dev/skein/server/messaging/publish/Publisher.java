@@ -7,15 +7,19 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -30,6 +34,9 @@ public final class Publisher {
 
     // Keyed by existing shards; idle lanes go with the tick.
     private final Map<ShardId, PublishLane> lanes = new HashMap<>();
+    /** The unanswered publishes of users, with their shares. */
+    private final IdentityHashMap<CheckedPublish, Long> charged = new IdentityHashMap<>(0);
+
     private final Sender sender = new Sender();
 
     private int inFlight;
@@ -47,12 +54,33 @@ public final class Publisher {
         PublishCheck.Verdict verdict = permit.denial() == null
                 ? parts.check.of(permit).check(permit.section(), timeoutMs)
                 : new PublishCheck.Refused(permit.denial());
-        publish(
-                verdict,
-                verdict instanceof PublishCheck.Passed passed
-                        ? parts.moderation.begin(
-                                permit.actor(), passed.publish().section(), reply)
-                        : reply);
+        if (verdict instanceof PublishCheck.Refused refused) {
+            refuse(refused.error(), reply);
+        } else if (verdict instanceof PublishCheck.Passed passed) {
+            limit(passed.publish(), permit, reply);
+        }
+    }
+
+    private void limit(CheckedPublish checked, PublishPermit permit, Consumer<PublishOutcome> reply) {
+        WriteLimits.Decision decision = parts.limits.admit(checked, permit.writer());
+        CheckedPublish publish = decision.publish();
+        Error refusal = decision.refusal();
+        long share = permit.writer().share();
+        if (publish == null) {
+            refuse(Objects.requireNonNull(refusal), reply);
+        } else if (refusal == null) {
+            admit(publish, share, parts.moderation.begin(permit.actor(), publish.section(), reply));
+        } else {
+            admit(
+                    publish,
+                    share,
+                    outcome -> reply.accept(isNoRetry(outcome) ? new PublishOutcome.Refused(refusal) : outcome));
+        }
+    }
+
+    private static boolean isNoRetry(PublishOutcome outcome) {
+        return outcome instanceof PublishOutcome.Refused refused
+                && refused.error().getReason() == Reason.REASON_QUOTA_EXCEEDED;
     }
 
     /**
@@ -62,14 +90,11 @@ public final class Publisher {
      * @param reply called exactly once on the loop, perhaps before this returns; never after {@link #close}
      */
     public void publish(SectionView section, int timeoutMs, Consumer<PublishOutcome> reply) {
-        publish(parts.check.check(section, timeoutMs), reply);
-    }
-
-    private void publish(PublishCheck.Verdict verdict, Consumer<PublishOutcome> reply) {
+        PublishCheck.Verdict verdict = parts.check.check(section, timeoutMs);
         if (verdict instanceof PublishCheck.Refused refused) {
             refuse(refused.error(), reply);
         } else if (verdict instanceof PublishCheck.Passed passed) {
-            admit(passed.publish(), reply);
+            admit(passed.publish(), Caller.SERVICE_SHARE, reply);
         }
     }
 
@@ -90,11 +115,17 @@ public final class Publisher {
         bytesInFlight = 0;
         lanes.values().forEach(PublishLane::abandon);
         lanes.clear();
+        charged.forEach((publish, share) -> parts.shares.release(share, publish));
+        charged.clear();
         sender.leave();
     }
 
-    private void admit(CheckedPublish publish, Consumer<PublishOutcome> reply) {
-        if (inFlight >= Limits.PUBLISHES_IN_FLIGHT_MAX) {
+    private void admit(CheckedPublish publish, long share, Consumer<PublishOutcome> reply) {
+        if (parts.relay.carries(publish)) {
+            PublishOutcome outcome = parts.relay.send(publish);
+            parts.metrics.done(publish, 0, outcome);
+            reply.accept(outcome);
+        } else if (inFlight >= Limits.PUBLISHES_IN_FLIGHT_MAX) {
             String expected = "at most " + Limits.PUBLISHES_IN_FLIGHT_MAX + " of a session";
             refuse(Errors.overloaded(Checks.text("unanswered publishes", inFlight + 1, expected)), reply);
         } else if (bytesInFlight + publish.bytes() > Limits.PUBLISH_BYTES_IN_FLIGHT_MAX) {
@@ -105,9 +136,26 @@ public final class Publisher {
         } else if (!parts.unanswered.take(publish.bytes())) {
             String expected = "at most " + parts.unanswered.max() + " unanswered on the node";
             refuse(Errors.overloaded(Checks.text("publish bytes", publish.bytes(), expected)), reply);
-        } else {
+        } else if (share == Caller.SERVICE_SHARE) {
             submit(publish, reply);
+        } else {
+            submitForUser(publish, share, reply);
         }
+    }
+
+    private void submitForUser(CheckedPublish publish, long share, Consumer<PublishOutcome> reply) {
+        Error refusal = parts.shares.take(share, publish);
+        if (refusal != null) {
+            parts.unanswered.giveBack(publish.bytes());
+            refuse(refusal, reply);
+            return;
+        }
+        charged.put(publish, share);
+        submit(publish, outcome -> {
+            charged.remove(publish);
+            parts.shares.release(share, publish);
+            reply.accept(outcome);
+        });
     }
 
     private void submit(CheckedPublish publish, Consumer<PublishOutcome> reply) {
@@ -164,6 +212,9 @@ public final class Publisher {
      * @param random spreads retries
      * @param metrics counts
      * @param moderation records moderators' changes
+     * @param limits what namespaces allow their users
+     * @param shares what each user has unanswered
+     * @param relay carries ephemeral messages past the log
      */
     public record Parts(
             PublishCheck check,
@@ -173,11 +224,25 @@ public final class Publisher {
             TimeSource time,
             RandomGenerator random,
             PublishMetrics metrics,
-            ModerationAudit moderation) {
+            ModerationAudit moderation,
+            WriteLimits limits,
+            PublishShares shares,
+            EphemeralRelay relay) {
 
         /** The same for a gateway and for dead letters, which may use reserved headers and producer ids. */
         public Parts ofGateway() {
-            return new Parts(check.ofGateway(), proposals, leaders, unanswered, time, random, metrics, moderation);
+            return new Parts(
+                    check.ofGateway(),
+                    proposals,
+                    leaders,
+                    unanswered,
+                    time,
+                    random,
+                    metrics,
+                    moderation,
+                    limits,
+                    shares,
+                    relay);
         }
     }
 }

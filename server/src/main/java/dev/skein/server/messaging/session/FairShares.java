@@ -45,6 +45,10 @@ public final class FairShares {
         return refusal(count, max);
     }
 
+    int held(long share) {
+        return held.getOrDefault(share, 0);
+    }
+
     public void release(long share) {
         held.computeIfPresent(share, (same, count) -> count == 1 ? null : count - 1);
     }
@@ -52,7 +56,7 @@ public final class FairShares {
     /** Why a user must give some back, since others have arrived. Null if they need not. */
     @Nullable
     Error excess(long share) {
-        int count = held.getOrDefault(share, 0);
+        int count = held(share);
         // The margin keeps what was just granted from being taken back.
         long max = count <= kept ? kept : Math.max(kept, HELD_PER_FREE * (free.getAsInt() + 1L));
         return count <= max ? null : refusal(count, max);

@@ -31,6 +31,8 @@ public final class SessionRegistry {
     /** A sweep that is this late means that the process was paused. */
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final Duration CONNECTION_RETRY = Duration.ofSeconds(5);
+
     private final int sessionsMax;
     private final FairShares sessionShares;
     private final FairShares subscriptionShares;
@@ -106,12 +108,22 @@ public final class SessionRegistry {
     /**
      * Charges an open session to its user, once that is known. Call it on the session's loop.
      *
+     * @param connectionsMax see {@link Caller#connectionsMaxOf}
      * @return false if the user has too many, and the session was ended
      */
-    public boolean charge(ClientSession session, long share) {
+    public boolean charge(ClientSession session, long share, int connectionsMax) {
         Error refusal = sessionShares.take(share);
         if (refusal != null) {
             session.evict(withEndpoints(refusal, elsewhere));
+        } else if (sessionShares.held(share) > connectionsMax) {
+            sessionShares.release(share);
+            String text = Checks.text("connections of this user", connectionsMax + 1, "at most " + connectionsMax);
+            refusal =
+                    Errors.of(Reason.REASON_QUOTA_EXCEEDED, text + "; retry in " + CONNECTION_RETRY.toSeconds() + " s")
+                            .toBuilder()
+                            .setRetryAfterMs((int) CONNECTION_RETRY.toMillis())
+                            .build();
+            session.evict(refusal);
         } else if (share != Caller.SERVICE_SHARE) {
             charged.put(session, share);
         }

@@ -13,6 +13,7 @@ import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
@@ -21,6 +22,7 @@ import dev.skein.proto.node.v1.ReadUnreadResponse;
 import dev.skein.replication.FoldedViews;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.access.PartialRead;
 import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
@@ -41,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads folded history and unread counts from the nearest replicas, for every front end. The caller has checked the
@@ -162,8 +165,39 @@ public final class FoldedReads {
                 peer -> peer.download(NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError));
     }
 
+    /** Counts the channels that remain of a read, and reports the refused ones. Fails if none can be counted. */
+    public CompletableFuture<CountUnreadResponse> unread(PartialRead<Error> read, boolean local, String user) {
+        if (read.remaining().size() <= Limits.UNREAD_CHANNELS_MAX) {
+            read.check(this::problem);
+        }
+        Error failure = read.failure();
+        if (failure != null) {
+            return CompletableFuture.failedFuture(new ReplicationException(failure));
+        }
+        CountUnreadRequest request = CountUnreadRequest.newBuilder()
+                .addAllChannels(read.remaining())
+                .setLocal(local)
+                .setUser(user)
+                .build();
+        return unread(request).thenApply(counted -> CountUnreadResponse.newBuilder()
+                .addAllCounts(read.merge(counted.getCountsList(), (channel, error) -> UnreadCount.newBuilder()
+                        .setChannel(channel)
+                        .setError(error)
+                        .build()))
+                .build());
+    }
+
+    private @Nullable Error problem(String written) {
+        try {
+            locate(written);
+            return null;
+        } catch (ReplicationException refused) {
+            return refused.error();
+        }
+    }
+
     /** One read for each shard. */
-    public CompletableFuture<CountUnreadResponse> unread(CountUnreadRequest request) {
+    private CompletableFuture<CountUnreadResponse> unread(CountUnreadRequest request) {
         return checked(() -> {
             int count = request.getChannelsCount();
             Checks.check(

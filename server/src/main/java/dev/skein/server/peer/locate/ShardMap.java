@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Presence;
+import dev.skein.proto.admin.v1.RoomOptions;
 import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -114,6 +115,15 @@ public final class ShardMap {
         return now.specs
                 .getOrDefault(namespace, NamespaceSpec.getDefaultInstance())
                 .getEdge();
+    }
+
+    /** A namespace's room options; all are off if it does not exist. */
+    public RoomOptions rooms(String namespace) {
+        Snapshot snapshot = now;
+        NamespaceSpec spec = snapshot.specs.get(namespace);
+        return spec == null || snapshot.featureLevel < FeatureLevel.CROWDS
+                ? RoomOptions.getDefaultInstance()
+                : spec.getRooms();
     }
 
     /** The shard of a channel, if its namespace exists. */

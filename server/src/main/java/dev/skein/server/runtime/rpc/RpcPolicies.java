@@ -137,6 +137,7 @@ public final class RpcPolicies {
             row(NodeServiceGrpc.getReadFoldedMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getReadUnreadMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getCountViewersMethod(), peer(GATEWAY)),
+            row(NodeServiceGrpc.getRelayEphemeralMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getChannelHeadMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getProposeControlMethod(), peer()),
             row(NodeServiceGrpc.getEmulateMethod(), peer(GATEWAY).servedBy(GATEWAY)),

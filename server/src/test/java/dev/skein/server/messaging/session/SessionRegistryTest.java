@@ -175,7 +175,7 @@ class SessionRegistryTest {
         for (int i = 0; i < count; i++) {
             assertEquals(Optional.empty(), registry.refusal());
             clients.addAll(open(gateway, 1));
-            registry.charge(clients.get(i), share);
+            registry.charge(clients.get(i), share, Integer.MAX_VALUE);
         }
         return clients;
     }

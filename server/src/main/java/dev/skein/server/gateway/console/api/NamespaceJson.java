@@ -45,6 +45,12 @@ final class NamespaceJson {
                 .put("bytes", retention.getBytesPerChannel())
                 .put("forgetAfterMs", retention.getForgetChannelsAfterMs())
                 .put("latestPerKey", retention.getLatestPerKey());
+        ObjectNode rooms = json.putObject("rooms");
+        spec.getRooms().toBuilder()
+                .clearSlowModeMsByChannel()
+                .getAllFields()
+                .forEach((field, value) -> rooms.putPOJO(field.getJsonName(), value));
+        spec.getRooms().getSlowModeMsByChannelMap().forEach(rooms.putObject("slowModeMsByChannel")::put);
         ObjectNode edge = json.putObject("edge");
         spec.getEdge()
                 .getAllFields()

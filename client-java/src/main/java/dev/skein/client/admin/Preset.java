@@ -1,0 +1,39 @@
+package dev.skein.client.admin;
+
+import dev.skein.client.internal.RoomValues;
+import java.util.Optional;
+
+/**
+ * Safe options for a kind of product: changes, JSON payloads, a message size, and all {@link RoomOptions}. A preset
+ * sets no retention. Needs feature level 8.
+ */
+public enum Preset {
+    /** Many rooms, each with up to some thousand members who all write. */
+    CHAT,
+    /** A few rooms, each with a large audience. */
+    LIVE;
+
+    /** The room options of a new namespace. */
+    public RoomOptions rooms() {
+        return RoomValues.rooms(this);
+    }
+
+    /** The size of the largest message. */
+    public long messageBytesMax() {
+        return RoomValues.messageBytesMax(this);
+    }
+
+    /** For an existing namespace. Users could not withdraw reactions in other spellings, so those stay as they are. */
+    public RoomOptions roomsToAdopt() {
+        RoomOptions all = rooms();
+        return new RoomOptions(
+                all.userConnectionsMax(),
+                all.userWritesPerSecond(),
+                all.slowMode(),
+                all.slowModeByChannel(),
+                all.markerInterval(),
+                all.compactAfter(),
+                all.ephemeralInMemory(),
+                Optional.empty());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.skein.client.internal;
+
+import com.google.common.collect.Maps;
+import dev.skein.client.admin.Preset;
+import dev.skein.client.admin.RoomOptions;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.wire.Presets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+
+/** Translates room options and presets between the API and the wire. */
+public final class RoomValues {
+
+    private RoomValues() {}
+
+    public static RoomOptions rooms(Preset preset) {
+        return rooms(spec(preset).getRooms());
+    }
+
+    public static long messageBytesMax(Preset preset) {
+        return spec(preset).getMessageBytesMax();
+    }
+
+    public static dev.skein.proto.admin.v1.RoomOptions rooms(RoomOptions rooms) {
+        var wire = dev.skein.proto.admin.v1.RoomOptions.newBuilder()
+                .putAllSlowModeMsByChannel(
+                        new TreeMap<>(Maps.transformValues(rooms.slowModeByChannel(), Duration::toMillis)));
+        rooms.userConnectionsMax().ifPresent(wire::setUserConnectionsMax);
+        rooms.userWritesPerSecond().ifPresent(wire::setUserWritesPerSecond);
+        rooms.slowMode().map(Duration::toMillis).ifPresent(wire::setSlowModeMs);
+        rooms.markerInterval().map(Duration::toMillis).ifPresent(wire::setMarkerIntervalMs);
+        rooms.compactAfter().map(Duration::toMillis).ifPresent(wire::setCompactAfterMs);
+        rooms.ephemeralInMemory().ifPresent(wire::setEphemeralInMemory);
+        rooms.normalizeReactions().ifPresent(wire::setNormalizeReactions);
+        return wire.build();
+    }
+
+    public static RoomOptions rooms(dev.skein.proto.admin.v1.RoomOptions wire) {
+        return new RoomOptions(
+                wire.hasUserConnectionsMax() ? OptionalInt.of(wire.getUserConnectionsMax()) : OptionalInt.empty(),
+                wire.hasUserWritesPerSecond() ? OptionalInt.of(wire.getUserWritesPerSecond()) : OptionalInt.empty(),
+                ifSet(wire.hasSlowModeMs(), Duration.ofMillis(wire.getSlowModeMs())),
+                Maps.transformValues(wire.getSlowModeMsByChannelMap(), Duration::ofMillis),
+                ifSet(wire.hasMarkerIntervalMs(), Duration.ofMillis(wire.getMarkerIntervalMs())),
+                ifSet(wire.hasCompactAfterMs(), Duration.ofMillis(wire.getCompactAfterMs())),
+                ifSet(wire.hasEphemeralInMemory(), wire.getEphemeralInMemory()),
+                ifSet(wire.hasNormalizeReactions(), wire.getNormalizeReactions()));
+    }
+
+    private static <T> Optional<T> ifSet(boolean set, T value) {
+        return set ? Optional.of(value) : Optional.empty();
+    }
+
+    private static NamespaceSpec spec(Preset preset) {
+        return switch (preset) {
+            case CHAT -> Presets.CHAT;
+            case LIVE -> Presets.LIVE;
+        };
+    }
+}

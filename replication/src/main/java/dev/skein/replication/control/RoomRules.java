@@ -1,0 +1,62 @@
+package dev.skein.replication.control;
+
+import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
+import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.RoomOptions;
+import java.time.Duration;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Bounds of a namespace's room options, and how a change is applied to them. */
+public final class RoomRules {
+
+    public static final Duration COMPACT_AFTER_MAX = Duration.ofDays(365);
+
+    private RoomRules() {}
+
+    /** The map is sorted, so that all replicas have the same bytes. */
+    static RoomOptions alter(RoomOptions present, RoomOptions change) {
+        RoomOptions.Builder merged = present.toBuilder().mergeFrom(change);
+        var byChannel = new TreeMap<>(merged.getSlowModeMsByChannelMap());
+        change.getSlowModeMsByChannelMap()
+                .keySet()
+                .forEach(channel -> byChannel.remove(channel, merged.getSlowModeMs()));
+        return merged.clearSlowModeMsByChannel()
+                .putAllSlowModeMsByChannel(byChannel)
+                .build();
+    }
+
+    /** What is wrong with the options, or null. */
+    static @Nullable String problem(String namespace, RoomOptions rooms) {
+        try {
+            checkCount("rooms.userConnectionsMax", rooms.getUserConnectionsMax(), Limits.USER_LIMIT_MAX);
+            checkCount("rooms.userWritesPerSecond", rooms.getUserWritesPerSecond(), Limits.USER_LIMIT_MAX);
+            checkPause("rooms.slowMode", rooms.getSlowModeMs());
+            checkPause("rooms.markerInterval", rooms.getMarkerIntervalMs());
+            checkMillis("rooms.compactAfter", rooms.getCompactAfterMs(), COMPACT_AFTER_MAX.toMillis(), "365d");
+            checkCount(
+                    "channels with their own slow mode", rooms.getSlowModeMsByChannelCount(), Limits.SLOW_CHANNELS_MAX);
+            new TreeMap<>(rooms.getSlowModeMsByChannelMap())
+                    .forEach((name, millis) -> checkPause(
+                            "slow mode of "
+                                    + ChannelName.parse(namespace + ":" + name).full(),
+                            millis));
+            return null;
+        } catch (IllegalArgumentException invalid) {
+            return invalid.getMessage();
+        }
+    }
+
+    private static void checkCount(String name, int count, int max) {
+        Checks.check(count >= 0 && count <= max, name, Integer.toUnsignedString(count), "0 to " + max);
+    }
+
+    private static void checkPause(String name, long millis) {
+        checkMillis(name, millis, Limits.PAUSE_MS_MAX, "6h");
+    }
+
+    private static void checkMillis(String name, long millis, long max, String maxText) {
+        Checks.check(millis >= 0 && millis <= max, name, Long.toUnsignedString(millis) + "ms", "0 to " + maxText);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.skein.server.messaging.publish;
+
+import dev.skein.core.ByteBudget;
+import dev.skein.core.Checks;
+import dev.skein.core.ShardId;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.wire.Errors;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds what one user has unanswered on this node, over all their connections. A shard's queue is first come, first
+ * served, so this also bounds how long others wait behind that user. Thread-safe.
+ */
+public final class PublishShares {
+
+    /** For one shard. It is what a single gateway connection may have. */
+    static final int PUBLISHES_MAX = 256;
+
+    /** For one shard: a quarter of its queue. */
+    static final int BYTES_MAX = 4 << 20;
+
+    /** Of the node's budget, a user may hold so many times what is still free. The heaviest is thus refused first. */
+    private static final int HELD_PER_FREE = 4;
+
+    private final ByteBudget node;
+    private final Map<Lane, Held> byLane = new HashMap<>();
+    private final Map<Long, Long> bytesByUser = new HashMap<>();
+
+    private record Lane(long share, ShardId shard) {}
+
+    private static final class Held {
+        int publishes;
+        long bytes;
+    }
+
+    public PublishShares(ByteBudget node) {
+        this.node = node;
+    }
+
+    /** Counts a user's publish until it is released. Returns null, or why not. */
+    synchronized @Nullable Error take(long share, CheckedPublish publish) {
+        long ofUser = bytesByUser.getOrDefault(share, 0L) + publish.bytes();
+        long userMax = HELD_PER_FREE * (node.max() - node.taken());
+        if (ofUser > userMax) {
+            return refusal("bytes", ofUser, userMax + " while this node is so full");
+        }
+        Held held = byLane.computeIfAbsent(new Lane(share, publish.shard()), first -> new Held());
+        if (held.publishes == PUBLISHES_MAX) {
+            return refusal("publishes", PUBLISHES_MAX + 1, PUBLISHES_MAX + " for a shard");
+        }
+        if (held.bytes + publish.bytes() > BYTES_MAX) {
+            return refusal("bytes", held.bytes + publish.bytes(), BYTES_MAX + " for a shard");
+        }
+        held.publishes++;
+        held.bytes += publish.bytes();
+        bytesByUser.put(share, ofUser);
+        return null;
+    }
+
+    synchronized void release(long share, CheckedPublish publish) {
+        byLane.computeIfPresent(new Lane(share, publish.shard()), (lane, held) -> {
+            held.bytes -= publish.bytes();
+            return --held.publishes == 0 ? null : held;
+        });
+        bytesByUser.computeIfPresent(share, (user, bytes) -> bytes == publish.bytes() ? null : bytes - publish.bytes());
+    }
+
+    private static Error refusal(String what, long amount, String max) {
+        return Errors.overloaded(Checks.text("unanswered " + what + " of this user", amount, "at most " + max));
+    }
+}

@@ -1,0 +1,172 @@
+package dev.skein.server.messaging.publish;
+
+import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.skein.core.Checks;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.RoomOptions;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.server.access.RateBucket;
+import dev.skein.server.access.Writer;
+import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a namespace's limits to the publishes of users: a token bucket for each user on this node, and the pauses
+ * that the shard enforces. Thread-safe.
+ *
+ * <p>Only the shard can tell the retry of an accepted message from a new one. A publish that is over a limit is
+ * therefore still proposed, with {@code only_retry}. A second token bucket bounds what that adds to the log.
+ */
+public final class WriteLimits {
+
+    static final int BURST_SECONDS = 5;
+    static final int RETRY_CHECKS_PER_SECOND = 10;
+
+    /** Twice what client-js has in flight for a channel. */
+    static final int RETRY_CHECKS_AT_ONCE = 128;
+
+    /** Both buckets are full again by then. */
+    private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(30);
+
+    private final ShardMap shards;
+    private final TimeSource time;
+    private final Cache<Key, Buckets> users;
+
+    /** A changed rate starts a new bucket. */
+    private record Key(String namespace, long share, int perSecond) {}
+
+    private record Buckets(RateBucket writes, RateBucket retryChecks) {}
+
+    /**
+     * What becomes of a publish.
+     *
+     * @param publish what to propose; null if it is refused at once
+     * @param refusal what the user is told unless the shard recognises a retry; null if it is within the limits
+     */
+    record Decision(@Nullable CheckedPublish publish, @Nullable Error refusal) {}
+
+    public WriteLimits(ShardMap shards, TimeSource time) {
+        this.shards = shards;
+        this.time = time;
+        this.users = CacheBuilder.newBuilder()
+                .expireAfterAccess(FORGOTTEN_AFTER.toSeconds(), TimeUnit.SECONDS)
+                .ticker(new Ticker() {
+                    @Override
+                    public long read() {
+                        return time.nanoTime();
+                    }
+                })
+                .build();
+    }
+
+    /** Counts a publish against its writer's limits. */
+    Decision admit(CheckedPublish publish, Writer writer) {
+        String namespace = publish.shard().namespace();
+        RoomOptions rooms = writer.isUser() ? shards.rooms(namespace) : RoomOptions.getDefaultInstance();
+        int perSecond = rooms.getUserWritesPerSecond();
+        long pauseMillis = pauseMillis(publish, rooms, writer);
+        int messages = publish.section().messages();
+        long batchMax = pauseMillis != 0 ? 1 : perSecond != 0 ? (long) BURST_SECONDS * perSecond : messages;
+
+        if (messages > batchMax) {
+            String expected = "at most " + batchMax + (pauseMillis != 0 ? " in slow mode" : " at once from a user");
+            return onlyRetry(
+                    publish,
+                    bucketsOf(namespace, writer, perSecond),
+                    SectionRefusals.tooLarge("messages", messages, expected));
+        }
+        if (perSecond != 0) {
+            Buckets buckets = bucketsOf(namespace, writer, perSecond);
+            long waitNanos = take(buckets.writes, messages);
+            if (waitNanos > 0) {
+                return onlyRetry(publish, buckets, exceeded(namespace, perSecond, waitNanos));
+            }
+        }
+        return new Decision(
+                pauseMillis == 0
+                        ? publish
+                        : publish.with(PublishSection.newBuilder().setPauseMs(pauseMillis)),
+                null);
+    }
+
+    /** Why a user's next publish would be refused at once, or null. A publish hook need not be asked about it then. */
+    public @Nullable Error flooding(String namespace, long share) {
+        int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
+        Buckets buckets = perSecond == 0 ? null : users.getIfPresent(new Key(namespace, share, perSecond));
+        long now = time.nanoTime();
+        return buckets == null || buckets.retryChecks.waitNanos(now) == 0 || buckets.writes.waitNanos(now) == 0
+                ? null
+                : exceeded(namespace, perSecond, buckets.writes.waitNanos(now));
+    }
+
+    private Decision onlyRetry(CheckedPublish publish, Buckets buckets, Error refusal) {
+        boolean checks = publish.repeatable() && take(buckets.retryChecks, 1) == 0;
+        return new Decision(checks ? publish.with(PublishSection.newBuilder().setOnlyRetry(true)) : null, refusal);
+    }
+
+    /** Returns how long to wait if the bucket is empty, and otherwise 0. */
+    private long take(RateBucket bucket, int units) {
+        long now = time.nanoTime();
+        long waitNanos = bucket.waitNanos(now);
+        if (waitNanos == 0) {
+            bucket.charge(units, now);
+        }
+        return waitNanos;
+    }
+
+    private Buckets bucketsOf(String namespace, Writer writer, int perSecond) {
+        long checksNanos = TimeUnit.SECONDS.toNanos(RETRY_CHECKS_AT_ONCE) / RETRY_CHECKS_PER_SECOND;
+        return users.asMap()
+                .computeIfAbsent(
+                        new Key(namespace, writer.share(), perSecond),
+                        first -> new Buckets(
+                                new RateBucket(
+                                        Math.max(1, perSecond),
+                                        TimeUnit.SECONDS.toNanos(BURST_SECONDS),
+                                        time.nanoTime()),
+                                new RateBucket(RETRY_CHECKS_PER_SECOND, checksNanos, time.nanoTime())));
+    }
+
+    /** The longest pause that applies to a message of the section; 0 if none does. */
+    private static long pauseMillis(CheckedPublish publish, RoomOptions rooms, Writer writer) {
+        SectionView section = publish.section();
+        boolean anyPause =
+                (rooms.getSlowModeMs() | rooms.getMarkerIntervalMs() | rooms.getSlowModeMsByChannelCount()) != 0;
+        if (!anyPause || section.ephemeral()) {
+            return 0;
+        }
+        if (MessageFields.hasChange(section, 0)) {
+            return ChangeKinds.isMarker(MessageFields.decode(section.message(0)).getChange())
+                    ? rooms.getMarkerIntervalMs()
+                    : 0;
+        }
+        long longest = 0;
+        for (int part = 0; part < section.parts(); part++) {
+            String channel = section.channel(part);
+            String name = channel.substring(publish.shard().namespace().length() + 1);
+            long millis = rooms.getSlowModeMsByChannelOrDefault(name, rooms.getSlowModeMs());
+            if (millis > longest && !writer.moderates().test(channel)) {
+                longest = millis;
+            }
+        }
+        return longest;
+    }
+
+    private static Error exceeded(String namespace, int perSecond, long waitNanos) {
+        String expected = "at most " + perSecond + " a second in namespace " + namespace;
+        return Errors.of(Reason.REASON_QUOTA_EXCEEDED, Checks.text("writes of this user", "too many", expected))
+                .toBuilder()
+                .setRetryAfterMs((int) (1 + TimeUnit.NANOSECONDS.toMillis(waitNanos)))
+                .build();
+    }
+}

@@ -1,0 +1,287 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A namespace's room options, at a storage node and a gateway-only node. Each test has a namespace of its own. */
+@Timeout(120)
+class RoomOptionsIT {
+    private static AccessCluster cluster;
+    private static Path data;
+    private final List<EdgeClient> clients = new ArrayList<>();
+    private String namespace;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        data = directory;
+        cluster = new AccessCluster(
+                directory,
+                asked -> asked.body().toString().contains("hooked:denied")
+                        ? "{'error':{'code':403,'message':'no'}}"
+                        : "{'result':{}}");
+    }
+
+    @AfterEach
+    void closeClients() {
+        clients.forEach(EdgeClient::close);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void slowModeHoldsAtEveryNodeAndPortAndSparesRetriesAndModerators() {
+        create("slow", "slow_mode_ms: 3600000");
+        EdgeClient ann = connect("ann", cluster.gateway);
+        String first = "'data':1,'producer':'0123456789abcdef','sequence':1";
+        assertEquals(1, publish(ann, "a", first).at("/rpc/data/offset").asInt());
+
+        EdgeClient elsewhere = connect("ann", cluster.storage);
+        JsonNode refusal = publish(elsewhere, "a", "'data':2").path("error");
+        assertEquals(196, refusal.path("code").asInt());
+        assertTrue(refusal.path("retry_after_ms").asLong() > 3_000_000, refusal::toString);
+        try (AccessProbe call =
+                cluster.storage.rpc("Messaging/Publish", token("ann"), AccessCluster.publishing("slow:a", "2"))) {
+            call.await(AccessProbe.END + "RESOURCE_EXHAUSTED");
+        }
+
+        assertTrue(publish(elsewhere, "a", first).at("/rpc/data/duplicate").asBoolean());
+        assertAccepted(publish(ann, "a", "'data':3,'change':{'kind':'edit','target':1}"));
+        assertAccepted(publish(ann, "b", "'data':1"));
+        EdgeClient moderator = connect(token("mod", "'delete'"), cluster.gateway);
+        assertAccepted(publish(moderator, "a", "'data':1"));
+        assertAccepted(publish(moderator, "a", "'data':2"));
+    }
+
+    @Test
+    void oneChannelCanHaveASlowModeOfItsOwn() {
+        create("single", "slow_mode_ms_by_channel {key: 'hot' value: 3600000}");
+        EdgeClient ann = connect("ann", cluster.gateway);
+        List.of("hot", "calm", "calm").forEach(channel -> assertAccepted(publish(ann, channel, "'data':1")));
+        assertEquals(196, publish(ann, "hot", "'data':1").at("/error/code").asInt());
+
+        AccessProbe altered = cluster.asRoot(
+                "Admin/AlterNamespace", "name: 'single' rooms {slow_mode_ms_by_channel {key: 'hot' value: 0}}");
+
+        assertFalse(altered.has("hot"), altered::toString);
+        eventually(() -> assertAccepted(publish(ann, "hot", "'data':1")));
+    }
+
+    @Test
+    void aUserOverTheWriteLimitIsToldWhenToRetryAndStillGetsEarlierReceipts() {
+        create("rate", "user_writes_per_second: 1");
+        List<EdgeClient> eve = List.of(connect("eve", cluster.gateway), connect("eve", cluster.gateway));
+        String first = "'data':1,'producer':'0123456789abcdef','sequence':1";
+        assertAccepted(publish(eve.get(0), "a", first));
+
+        JsonNode refusal = null;
+        for (int i = 0; refusal == null; i++) {
+            refusal = publish(eve.get(i % 2), "room" + i, "'data':1").get("error");
+        }
+
+        assertEquals(111, refusal.path("code").asInt());
+        assertTrue(
+                refusal.path("message").asText().contains("at most 1 a second in namespace rate"), refusal::toString);
+        assertTrue(refusal.path("retry_after_ms").asInt() > 0, refusal::toString);
+        for (int i = 0; i < 10; i++) {
+            assertTrue(publish(eve.get(1), "a", first).at("/rpc/data/duplicate").asBoolean());
+        }
+        assertAccepted(publish(connect("bob", cluster.gateway), "a", "'data':1"));
+    }
+
+    @Test
+    void aUserHasOnlySoManyConnections() {
+        create("few", "user_connections_max: 2");
+        EdgeClient first = connect("eve", cluster.gateway);
+        connect("eve", cluster.gateway);
+
+        try (EdgeClient third =
+                new EdgeClient(cluster.gateway.server.edgeAddress().orElseThrow())) {
+            third.send(json("{'id':1,'connect':{'token':'" + AccessCluster.bare(token("eve")) + "'}}"));
+            assertEquals(3013, third.closeCode());
+        }
+        assertAccepted(publish(connect("bob", cluster.gateway), "a", "'data':1"));
+
+        first.close();
+        eventually(() -> {
+            try (AccessProbe again = cluster.gateway.connect("/connection/websocket", token("eve"), "")) {
+                assertEquals("client", again.await("client|connections").group());
+            }
+        });
+    }
+
+    @Test
+    void typingReachesViewersOnAllNodesAndNoDisk() throws IOException {
+        create("typing", "ephemeral_in_memory: true");
+        List<EdgeClient> viewers = List.of(connect("bob", cluster.gateway), connect("cy", cluster.storage));
+        viewers.forEach(viewer -> viewer.ask("subscribe", json("{'channel':'typing:a'}")));
+        EdgeClient ann = connect("ann", cluster.gateway);
+
+        for (int i = 0; i < 20; i++) {
+            assertAccepted(publish(ann, "a", "'data':'only in memory','ephemeral':true"));
+            viewers.forEach(viewer ->
+                    assertEquals("ann", viewer.publication().at("/info/user").asText()));
+            assertAccepted(publish(ann, "a", "'data':'on the disk'"));
+            viewers.forEach(viewer -> assertEquals(
+                    "on the disk", viewer.publication().path("data").asText()));
+        }
+
+        assertTrue(anyLogHolds("on the disk"));
+        assertFalse(anyLogHolds("only in memory"));
+    }
+
+    @Test
+    void spellingsOfAnEmojiAreOneReactionWhichAModeratorCanRemove() {
+        create("emoji", "normalize_reactions: true");
+        cluster.publish("emoji:a", "1");
+        EdgeClient ann = connect("ann", cluster.gateway);
+        assertAccepted(publish(ann, "a", reaction("react", "\\u2764", "")));
+        assertAccepted(publish(connect("bob", cluster.storage), "a", reaction("react", "\\u2764\\ufe0f", "")));
+        assertEquals(
+                json("[{'reaction':'\u2764\ufe0f','count':2,'own':true}]"),
+                reactions(ann).toString());
+
+        String clear = reaction("unreact", "\\u2764\\ufe0f", ",'moderator':true");
+        assertEquals(103, publish(ann, "a", clear).at("/error/code").asInt());
+        assertAccepted(publish(connect(token("mod", "'delete'"), cluster.gateway), "a", clear));
+        assertTrue(reactions(ann).isEmpty());
+    }
+
+    @Test
+    void compactionWaitsForAGroupThatIsBehind() {
+        create("compact", "compact_after_ms: 1");
+        cluster.publish("compact:a", "1");
+        EdgeClient ann = connect("ann", cluster.gateway);
+        toggle(ann, "first");
+        eventually(() -> assertEquals(1, stored(ann, "a")));
+
+        cluster.asRoot("Groups/CreateGroup", "spec {name: 'behind' channels: 'compact:*'}");
+        toggle(ann, "started");
+        eventually(() -> assertTrue(
+                cluster.asRoot("Groups/DescribeGroup", "name: 'behind'").has("messages: [1-9]")));
+        int before = stored(ann, "a");
+        toggle(ann, "second");
+        assertAccepted(publish(ann, "b", "'data':1"));
+        String expiring = "publish {section {channels {channel: 'compact:b' messages {payload: '1' ttl_ms: 1000}}}}";
+        cluster.asRoot("Messaging/Publish", expiring);
+        eventually(() -> assertEquals(1, stored(ann, "b")));
+        assertEquals(before + 2, stored(ann, "a"));
+
+        cluster.asRoot("Groups/DeleteGroup", "name: 'behind'");
+        eventually(() -> assertEquals(1, stored(ann, "a")));
+    }
+
+    @Test
+    void unreadCountsHaveAResultForEachRoom() {
+        List.of("chat:counted", "hooked:counted").forEach(channel -> cluster.publish(channel, "1"));
+        List<String> refused = List.of("closed:a", "other:a", "hooked:denied", "members:a");
+        String channels = Stream.concat(refused.stream(), Stream.of("chat:counted", "hooked:counted"))
+                .map(channel -> "'" + channel + "'")
+                .toList()
+                .toString();
+        String token = AccessCluster.token("users", "ann");
+        EdgeClient ann = connect(token, cluster.gateway);
+
+        JsonNode counts = call(ann, "unread", "{'channels':" + channels + "}").at("/rpc/data/counts");
+        assertEquals(List.of("103", "103", "403", "103"), counts.findValuesAsText("code"));
+        assertEquals(List.of("1", "1"), counts.findValuesAsText("unread"));
+        assertEquals(
+                403,
+                call(ann, "unread", "{'channels':['hooked:denied']}")
+                        .at("/error/code")
+                        .asInt());
+
+        try (AccessProbe call = cluster.storage.rpc("Changes/CountUnread", token, "channels: " + channels)) {
+            call.await("(?s)(PERMISSION_DENIED.*){4}(unread: 1.*){2}");
+        }
+    }
+
+    private void create(String name, String rooms) {
+        namespace = name;
+        cluster.asRoot(
+                "Admin/CreateNamespace", "spec {name: '" + name + "' shards: 1 changes: true rooms {" + rooms + "}}");
+        eventually(() -> cluster.publish(name + ":ready", "1"));
+    }
+
+    private String token(String user, String... more) {
+        List<String> permissions = Stream.concat(Stream.of("'subscribe'", "'publish'", "'history'"), Stream.of(more))
+                .toList();
+        return AccessCluster.token(
+                "users", user, "'caps':[{'channels':'" + namespace + ":*','permissions':" + permissions + "}]");
+    }
+
+    private EdgeClient connect(String userOrToken, AccessCluster.Node node) {
+        String token = userOrToken.startsWith("Bearer ") ? userOrToken : token(userOrToken);
+        EdgeClient client = new EdgeClient(node.server.edgeAddress().orElseThrow());
+        clients.add(client);
+        client.ask("connect", json("{'token':'" + AccessCluster.bare(token) + "'}"));
+        return client;
+    }
+
+    private void toggle(EdgeClient client, String name) {
+        assertAccepted(publish(client, "a", reaction("react", name, "")));
+        assertAccepted(publish(client, "a", reaction("unreact", name, "")));
+    }
+
+    private static String reaction(String kind, String name, String more) {
+        return "'change':{'kind':'" + kind + "','target':1,'reaction':'" + name + "'" + more + "}";
+    }
+
+    private JsonNode reactions(EdgeClient client) {
+        return call(client, "folded_history", "{'channel':'" + namespace + ":a'}")
+                .at("/rpc/data/publications/0/reactions");
+    }
+
+    private int stored(EdgeClient client, String channel) {
+        return call(client, "history", "{'channel':'" + namespace + ":" + channel + "'}")
+                .at("/rpc/data/publications")
+                .size();
+    }
+
+    private JsonNode publish(EdgeClient client, String channel, String fields) {
+        return call(client, "publish", "{'channel':'" + namespace + ":" + channel + "'," + fields + "}");
+    }
+
+    private static JsonNode call(EdgeClient client, String method, String request) {
+        return client.ask("rpc", json("{'method':'skein." + method + "','data':" + request + "}"));
+    }
+
+    private static void assertAccepted(JsonNode reply) {
+        assertFalse(reply.has("error"), reply::toString);
+    }
+
+    private static boolean anyLogHolds(String text) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".log")).toList()) {
+                if (new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+}
