@@ -22,11 +22,15 @@ final class Generator {
     private final List<Operation> sequence = new ArrayList<>();
     private final List<Runnable> choices = new ArrayList<>();
 
-    /** Every third seed uses changes, in place of retention by key and by bytes. */
+    /** Every third seed uses changes, in place of retention by key. */
     private final boolean changes;
+
+    /** Every second one of those replaces read markers. */
+    private final boolean compacts;
 
     private Generator(long seed) {
         changes = Math.floorMod(seed, 3) == 2;
+        compacts = Math.floorMod(seed, 6) == 5;
         random = new SplittableRandom(seed);
         offer(16, this::publish);
         offer(1, () -> new Operation.Republish(site(), channel()));
@@ -112,7 +116,7 @@ final class Generator {
     }
 
     private Operation createNamespace(String name) {
-        return new Operation.CreateNamespace(name, random.nextInt(1, 3), policy(), oneIn(3), changes);
+        return new Operation.CreateNamespace(name, random.nextInt(1, 3), policy(), oneIn(3), changes, compacts);
     }
 
     private Operation startGroup() {
@@ -128,7 +132,7 @@ final class Generator {
         int ageHours = oneIn(3) ? random.nextInt(1, 3) : 0;
         return new Policy(
                 oneIn(2) ? random.nextInt(2, 7) : 0,
-                oneIn(3) && !changes,
+                oneIn(3),
                 ageHours,
                 ageHours > 0 && oneIn(2),
                 oneIn(2) && !changes);

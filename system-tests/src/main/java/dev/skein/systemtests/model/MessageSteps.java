@@ -108,6 +108,7 @@ final class MessageSteps {
         nodes.stepClocks(Duration.ofHours(1));
         model.passHour();
         readers.awaitRemovals("");
+        subscribers.rooms().reconnect();
     }
 
     private Item plainItem() {

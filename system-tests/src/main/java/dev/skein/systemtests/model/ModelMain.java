@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.Checks;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.Runs;
+import dev.skein.systemtests.model.readers.OpenRooms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class ModelMain implements Callable<Integer> {
     private Path data = Runs.stateDirectory().resolve("model");
 
     private final Progress progress = Progress.timed();
+    private Optional<Path> clientJs = Optional.empty();
 
     public static void main(String[] args) {
         Runs.logOnlyErrors("ROOT");
@@ -70,6 +72,11 @@ public final class ModelMain implements Callable<Integer> {
         Checks.check(steps >= 1 && steps <= 200, "--steps", steps, "1 to 200");
         Checks.check(minutes >= 0, "--minutes", minutes, "0 or more");
         Checks.check(shrinkMinutes >= 0, "--shrink-minutes", shrinkMinutes, "0 or more");
+        progress.say("building client-js");
+        clientJs = OpenRooms.buildClient(data.resolve("client-js"));
+        if (clientJs.isEmpty()) {
+            progress.say("npm is not on the PATH, so no rooms are opened");
+        }
         BooleanSupplier hasTime = during(minutes);
         boolean passed = true;
         long seed = firstSeed;
@@ -86,7 +93,7 @@ public final class ModelMain implements Callable<Integer> {
                 ? all
                 : only.stream().map(step -> all.get(step - 1)).toList();
         progress.say("seed " + seed);
-        Optional<Trial.Failure> failure = Trial.run(chosen, data, progress);
+        Optional<Trial.Failure> failure = Trial.run(chosen, data, clientJs, progress);
         if (failure.isEmpty()) {
             System.out.println(json ? result(seed, true) : "seed " + seed + ": passed");
         } else {
@@ -98,7 +105,7 @@ public final class ModelMain implements Callable<Integer> {
 
     private Optional<Trial.Failure> tryShorter(List<Operation> candidate) throws IOException {
         progress.say("shrinking: trying " + candidate.size() + " steps");
-        return Trial.run(candidate, data, Progress.silent());
+        return Trial.run(candidate, data, clientJs, Progress.silent());
     }
 
     private void report(long seed, List<Operation> all, Trial.Failure failure) {

@@ -12,6 +12,7 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
+import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.offline.BackupPruner;
@@ -33,6 +34,9 @@ import java.util.List;
 
 /** Creates, alters, erases, backs up and restores namespaces. */
 final class NamespaceSteps {
+
+    /** Markers are replaced at once. When other changes go depends on the groups' progress in the whole shard. */
+    private static final Duration NOT_WITHIN_A_TRIAL = Duration.ofDays(365);
 
     private final Nodes nodes;
     private final Model model;
@@ -57,6 +61,7 @@ final class NamespaceSteps {
         delete(step.namespace());
         NamespaceSpec spec = NamespaceSpec.builder(step.namespace())
                 .changes(step.changes())
+                .rooms(step.compacts() ? RoomOptions.none().withCompactAfter(NOT_WITHIN_A_TRIAL) : RoomOptions.none())
                 .build()
                 .withShards(step.shards())
                 .withHomeRegion(Site.HOME)
@@ -64,12 +69,14 @@ final class NamespaceSteps {
                 .withRetention(retention(step.policy()));
         Calls.change(() -> admin().createNamespace(spec), Reason.ALREADY_EXISTS);
         model.createNamespace(step.namespace(), step.policy(), step.homeOnly(), step.changes());
+        model.namespace(step.namespace()).setCompacts(step.compacts());
     }
 
     private void delete(String name) {
         for (Namespace namespace : retry(() -> await(admin().namespaces()))) {
             if (namespace.spec().name().equals(name)) {
                 subscribers.endEpochs(name + ":");
+                subscribers.rooms().close(name + ":");
                 Calls.change(
                         () -> admin().deleteNamespace(name, namespace.epoch()),
                         Reason.UNKNOWN_NAMESPACE,

@@ -120,7 +120,8 @@ sealed interface Operation {
     }
 
     /** Creates a namespace, after deleting any of that name. */
-    record CreateNamespace(String namespace, int shards, Policy policy, boolean homeOnly, boolean changes)
+    record CreateNamespace(
+            String namespace, int shards, Policy policy, boolean homeOnly, boolean changes, boolean compacts)
             implements OnNamespace {
         @Override
         public void apply(Trial trial) {

@@ -5,6 +5,7 @@ import dev.skein.local.process.Progress;
 import dev.skein.systemtests.model.nodes.Mismatch;
 import dev.skein.systemtests.model.nodes.Nodes;
 import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.readers.OpenRooms;
 import dev.skein.systemtests.model.readers.Readers;
 import dev.skein.systemtests.model.readers.Receiver;
 import dev.skein.systemtests.model.readers.Subscribers;
@@ -39,10 +40,10 @@ final class Trial {
         }
     }
 
-    private Trial(Nodes nodes, Model model, Readers readers, Receiver receiver, Path backup) {
+    private Trial(Nodes nodes, Model model, Readers readers, Receiver receiver, OpenRooms rooms, Path backup) {
         this.model = model;
         this.readers = readers;
-        subscribers = new Subscribers(nodes, model);
+        subscribers = new Subscribers(nodes, model, rooms);
         messages = new MessageSteps(nodes, model, readers, subscribers);
         namespaces = new NamespaceSteps(nodes, model, readers, subscribers, backup);
         changes = new ChangeSteps(nodes, model, messages);
@@ -51,15 +52,18 @@ final class Trial {
         topology = new TopologySteps(nodes, model, messages, subscribers);
     }
 
-    /** The trial's files are in a new directory below the parent, and are deleted afterwards. */
-    static Optional<Failure> run(List<Operation> sequence, Path parent, Progress progress) throws IOException {
+    /** The trial's files are in a new directory below the parent, and are deleted afterwards. Rooms need client-js. */
+    static Optional<Failure> run(List<Operation> sequence, Path parent, Optional<Path> clientJs, Progress progress)
+            throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "trial-");
         Model model = new Model();
         try (Receiver receiver = new Receiver();
                 Nodes nodes = new Nodes(directory, receiver.url());
-                Readers readers = new Readers(nodes, model)) {
+                Readers readers = new Readers(nodes, model);
+                OpenRooms rooms = new OpenRooms(nodes, model, clientJs)) {
             nodes.join(Site.GATEWAY);
-            return new Trial(nodes, model, readers, receiver, directory.resolve("backup")).steps(sequence, progress);
+            return new Trial(nodes, model, readers, receiver, rooms, directory.resolve("backup"))
+                    .steps(sequence, progress);
         } finally {
             FileTree.delete(directory);
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.skein.local.process.Progress;
 import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.readers.OpenRooms;
 import dev.skein.systemtests.model.reference.GroupModel;
 import dev.skein.systemtests.model.reference.Policy;
 import java.io.IOException;
@@ -34,25 +35,25 @@ class ModelIT {
     @Test
     @Tag("slow")
     void everyReaderAgreesWithTheModelInALongSequence(@TempDir Path directory) throws IOException {
-        run(LONG, directory);
+        run(LONG, directory, Optional.empty());
     }
 
     @Test
     @Tag("slow")
     void everyReaderAgreesWithTheModelWhenMessagesChange(@TempDir Path directory) throws IOException {
-        run(CHANGES, directory);
+        run(CHANGES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
     }
 
     @Test
     void everyReaderAgreesWithTheModelThroughARecovery(@TempDir Path directory) throws IOException {
-        run(SHORT, directory);
+        run(SHORT, directory, Optional.empty());
     }
 
     @Test
     @Tag("slow")
     void aRestoreToBeforeAResetKeepsTheProgressOfThatTime(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false, false),
+                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false, false, false),
                 new Operation.CreateGroup("first", "red", "", GroupModel.Kind.ORDERED, true),
                 new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
                 new Operation.Consume(Site.US, "first", false),
@@ -63,11 +64,11 @@ class ModelIT {
                 new Operation.Backup(Site.US),
                 new Operation.Restore("red", "red", 2, 1),
                 new Operation.Consume(Site.US, "first", false));
-        assertEquals(Optional.empty(), Trial.run(steps, directory, Progress.silent()));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.silent()));
     }
 
-    private static void run(Seed seed, Path directory) throws IOException {
-        Trial.run(seed.sequence(), directory, Progress.timed())
+    private static void run(Seed seed, Path directory, Optional<Path> clientJs) throws IOException {
+        Trial.run(seed.sequence(), directory, clientJs, Progress.timed())
                 .ifPresent(failure -> fail(
                         "step %d: %s; to shrink it: scripts/model --seed %d --steps %d"
                                 .formatted(failure.sequence().size(), failure.text(), seed.number(), seed.steps()),

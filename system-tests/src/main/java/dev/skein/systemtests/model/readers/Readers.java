@@ -76,13 +76,13 @@ public final class Readers implements AutoCloseable {
         List<Seen> expected = Seen.all(model.readable(channel));
         long through = expected.stream().mapToLong(Seen::serial).max().orElse(0);
         HttpReads http = new HttpReads(node, nodes.token("reader"), channel, extent);
-        compare(
+        compareLive(
                 "subscription" + where,
                 () -> GrpcReads.subscription(node, channel, new Position(extent.epoch(), 0)),
                 expected);
-        compare("/events" + where, http::events, expected);
-        compare("/poll" + where, http::poll, expected);
-        compare("WebSocket recovery" + where, () -> new WebSocketRead(http).read(through), expected);
+        compareLive("/events" + where, http::events, expected);
+        compareLive("/poll" + where, http::poll, expected);
+        compareLive("WebSocket recovery" + where, () -> new WebSocketRead(http).read(through), expected);
         compare("skein.history" + where, () -> new WebSocketRead(http).pages(), expected);
         compare("history" + where, () -> GrpcReads.history(node, HistoryQuery.oldestFirst(channel)), expected);
         compare("backward history" + where, () -> GrpcReads.history(node, HistoryQuery.newestFirst(channel)), expected);
@@ -107,6 +107,10 @@ public final class Readers implements AutoCloseable {
                     List.of(unread.read(), (long) unread.count()),
                     List.of(fold.read(), fold.unread()));
         }
+    }
+
+    private void compareLive(String name, Callable<List<Seen>> read, List<Seen> expected) {
+        compare(name, () -> Seen.withoutLingering(read.call(), model), expected);
     }
 
     private static <T> void compare(String name, Callable<T> read, T expected) {

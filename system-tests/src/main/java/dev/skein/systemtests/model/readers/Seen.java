@@ -26,6 +26,12 @@ public record Seen(String channel, long serial, String payload) {
         return messages.stream().map(Seen::of).toList();
     }
 
+    static List<Seen> withoutLingering(List<Seen> messages, Model model) {
+        return messages.stream()
+                .filter(each -> !model.mayLinger(each.channel, each.serial))
+                .toList();
+    }
+
     /** Groups messages by channel, and keeps the order within each. */
     public static List<Seen> byChannel(Collection<Seen> messages) {
         return messages.stream().sorted(Comparator.comparing(Seen::channel)).toList();

@@ -28,6 +28,7 @@ public final class Subscribers {
 
     private final Nodes nodes;
     private final Model model;
+    private final OpenRooms rooms;
     private final List<Attached> attached = new ArrayList<>();
     private final List<Bookmark> bookmarks = new ArrayList<>();
 
@@ -38,9 +39,14 @@ public final class Subscribers {
 
     private record Bookmark(String channel, Position position, Item item) {}
 
-    public Subscribers(Nodes nodes, Model model) {
+    public Subscribers(Nodes nodes, Model model, OpenRooms rooms) {
         this.nodes = nodes;
         this.model = model;
+        this.rooms = rooms;
+    }
+
+    public OpenRooms rooms() {
+        return rooms;
     }
 
     /** Follows a channel from its end, and remembers that position. */
@@ -70,6 +76,7 @@ public final class Subscribers {
                 eventually(() -> check(each));
             }
         }
+        rooms.check(prefix);
         List<String> channels = model.channels(prefix);
         for (Bookmark each : bookmarks) {
             if (channels.contains(each.channel)) {
@@ -109,7 +116,10 @@ public final class Subscribers {
     private void checkResumed(Bookmark bookmark, List<Seen> messages) {
         Item there = model.channel(bookmark.channel).assigned().get(bookmark.position.serial());
         expect(bookmark.item.equals(there), "position of another history", bookmark, "a refusal");
-        expectEqual("messages after " + bookmark, messages, readableAfter(bookmark.channel, bookmark.position));
+        expectEqual(
+                "messages after " + bookmark,
+                Seen.withoutLingering(messages, model),
+                readableAfter(bookmark.channel, bookmark.position));
     }
 
     private boolean mayRefuse(Position position, Reason reason) {

@@ -22,6 +22,22 @@ public final class ChannelModel {
     /** Messages whose copies must go too. Plain retention adds none. */
     private final Set<Item> withdrawn = new HashSet<>();
 
+    /** Read markers that a later one has replaced. A node may still serve them from memory. */
+    private final Set<Long> replaced = new HashSet<>();
+
+    public boolean isReplacedMarker(long serial) {
+        return replaced.contains(serial);
+    }
+
+    void replaceMarkers(String user) {
+        readable.forEach((serial, item) -> {
+            if (item.is(Change.Kind.READ) && item.user().equals(user)) {
+                replaced.add(serial);
+            }
+        });
+        readable.keySet().removeAll(replaced);
+    }
+
     public NavigableMap<Long, Item> assigned() {
         return Collections.unmodifiableNavigableMap(assigned);
     }
@@ -71,7 +87,9 @@ public final class ChannelModel {
         while (policy.messages() > 0
                 && readable.values().stream()
                                 .skip(1)
-                                .filter(item -> item.change().isEmpty())
+                                .filter(item -> policy.asBytes()
+                                        ? item.hasPayload()
+                                        : item.change().isEmpty())
                                 .count()
                         >= policy.messages()) {
             readable.pollFirstEntry();
@@ -93,6 +111,7 @@ public final class ChannelModel {
         copy.readable.putAll(readable);
         copy.latest.putAll(latest);
         copy.withdrawn.addAll(withdrawn);
+        copy.replaced.addAll(replaced);
         return copy;
     }
 }

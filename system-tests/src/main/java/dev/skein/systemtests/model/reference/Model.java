@@ -1,5 +1,6 @@
 package dev.skein.systemtests.model.reference;
 
+import dev.skein.client.Change;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -79,6 +80,11 @@ public final class Model {
         return messages;
     }
 
+    /** Whether a subscription may deliver a message although it is not readable. */
+    public boolean mayLinger(String name, long serial) {
+        return channel(name).isReplacedMarker(serial);
+    }
+
     /** Whether a channel may report this last serial. */
     public boolean allowsLastSerial(String name, long serial) {
         ChannelModel channel = channel(name);
@@ -130,6 +136,9 @@ public final class Model {
     }
 
     public void publish(String channel, long serial, Item item) {
+        if (item.is(Change.Kind.READ) && namespace(namespaceOf(channel)).compacts) {
+            channel(channel).replaceMarkers(item.user());
+        }
         channel(channel).append(serial, item, namespace(namespaceOf(channel)).policy());
         enforce();
     }

@@ -13,6 +13,7 @@ public final class NamespaceModel {
     private boolean hasForgotten;
     boolean homeOnly;
     boolean changes;
+    boolean compacts;
 
     NamespaceModel(Collection<String> names) {
         names.forEach(name -> channels.put(name, new ChannelModel()));
@@ -32,6 +33,11 @@ public final class NamespaceModel {
         return hasForgotten;
     }
 
+    /** Sets whether a read marker replaces its user's earlier ones. */
+    public void setCompacts(boolean on) {
+        compacts = on;
+    }
+
     void setPolicy(Policy next) {
         policy = next;
         hasForgotten |= next.forgets();
@@ -44,6 +50,7 @@ public final class NamespaceModel {
         copy.hasForgotten = hasForgotten;
         copy.homeOnly = homeOnly;
         copy.changes = changes;
+        copy.compacts = compacts;
         return copy;
     }
 }
