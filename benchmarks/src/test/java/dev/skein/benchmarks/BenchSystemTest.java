@@ -46,18 +46,38 @@ class BenchSystemTest {
 
     @Test
     void anAudienceAgreesWithTheHistoryAfterLosingAGateway() throws IOException {
-        Path json = folder.resolve("rows.json");
-        Path data = folder.resolve("data");
-        List<String> arguments = new ArrayList<>(List.of("--workload=audience", "--data=" + data, "--json=" + json));
-        arguments.addAll(List.of("--quick", "--shards=1", "--subscribers=40", "--seconds=1", "--repeat=1"));
+        JsonNode row = runOnce("audience", "--shards=1", "--subscribers=40", "--seconds=1");
 
-        assertEquals(0, BenchMain.commandLine().execute(arguments.toArray(String[]::new)));
-
-        JsonNode row = new ObjectMapper().readTree(json.toFile()).at("/rows/0");
         assertTrue(row.get("storedPerViewer").asDouble() > 2, row::toString);
         assertTrue(row.get("bytesPerViewer").asDouble() > 0, row::toString);
         assertEquals(0, row.get("duplicates").asDouble(), row::toString);
+    }
+
+    @Test
+    void otherUsersAreAnsweredBesideEachKindOfLoop() throws IOException {
+        JsonNode row = runOnce("neighbour", "--seconds=1");
+
+        assertTrue(row.get("publishSlowdown").asDouble() >= 1, row::toString);
+    }
+
+    @Test
+    void everySocketOfABroadcastGetsEveryMessage() throws IOException {
+        JsonNode row = runOnce("broadcast", "--seconds=1", "--subscribers=20");
+
+        assertTrue(row.get("deliveryP99Ms").asDouble() > 0, row::toString);
+    }
+
+    private JsonNode runOnce(String workload, String... more) throws IOException {
+        Path json = folder.resolve("rows.json");
+        Path data = folder.resolve("data");
+        List<String> arguments = new ArrayList<>(List.of("--workload=" + workload, "--data=" + data, "--json=" + json));
+        arguments.addAll(List.of("--quick", "--repeat=1"));
+        arguments.addAll(List.of(more));
+
+        assertEquals(0, BenchMain.commandLine().execute(arguments.toArray(String[]::new)));
+
         assertNothingIsLeftIn(data);
+        return new ObjectMapper().readTree(json.toFile()).at("/rows/0");
     }
 
     /** Runs one workload, and checks what every row has. */

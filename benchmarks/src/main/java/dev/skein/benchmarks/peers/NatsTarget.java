@@ -61,7 +61,7 @@ public final class NatsTarget implements Target {
         return true;
     }
 
-    private static Optional<Path> program() {
+    static Optional<Path> program() {
         String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
         return Arrays.stream(path.split(File.pathSeparator))
                 .map(folder -> Path.of(folder, PROGRAM))

@@ -124,6 +124,15 @@ public enum Figure {
     STORED_PER_VIEWER("storedPerViewer", "stored/viewer", 2, false),
     /** From the kill of a gateway until every viewer had the right transcript, totals and count of viewers. */
     AGREED_SECONDS("agreedSeconds", "agreed s", 1, false),
+    /** Another user's p99 beside a user in a loop, divided by their p99 alone, for the worst kind of loop. */
+    PUBLISH_SLOWDOWN("publishSlowdown", "publish x", 1, false),
+    PAGE_SLOWDOWN("pageSlowdown", "page x", 1, false),
+    /** {@link #JOIN_CPU} once as many sockets have come and gone several times. */
+    WARM_JOIN_CPU("warmJoinCpuMicros", "warm join us", 0, false),
+    /** That figure divided by Nchan's. */
+    JOIN_TO_NCHAN("warmJoinCpuToNchan", "join/Nchan", 2, false),
+    /** The p99 of delivery divided by the best peer's. */
+    DELIVERY_TO_PEER("deliveryP99ToBestPeer", "p99/peer", 2, false),
     /** Gaps in what was delivered, and messages delivered twice. */
     GAPS("gaps", "gaps", 0, false),
     DUPLICATES("duplicates", "duplicates", 0, false),

@@ -18,9 +18,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Opens WebSockets to the edge, all on one thread. Thread-safe. */
 public final class EdgeDialer implements AutoCloseable {
+
+    public static final String GATEWAY_PATH = "/connection/websocket";
 
     private static final int ANSWER_BYTES_MAX = 8 << 10;
     private static final int FRAME_BYTES_MAX = 1 << 20;
@@ -36,15 +39,21 @@ public final class EdgeDialer implements AutoCloseable {
      * @param socket told what becomes of it
      */
     public void dial(String address, EdgeSocket socket) {
-        dial(address, "centrifuge-protobuf", socket, failure -> socket.exceptionCaught(null, failure));
+        dial(address, GATEWAY_PATH, "centrifuge-protobuf", socket, failure -> socket.exceptionCaught(null, failure));
     }
 
     /** The same with the JSON protocol. */
     public void dial(String address, JsonSocket socket) {
-        dial(address, "centrifuge-json", socket, failure -> socket.end(failure.toString()));
+        dial(address, GATEWAY_PATH, "centrifuge-json", socket, failure -> socket.end(failure.toString()));
     }
 
-    private void dial(String address, String protocol, ChannelHandler socket, Consumer<Throwable> failed) {
+    /** The same to any server. */
+    public void dial(String address, String path, StampSocket socket) {
+        dial(address, path, null, socket, failure -> socket.exceptionCaught(null, failure));
+    }
+
+    private void dial(
+            String address, String path, @Nullable String protocol, ChannelHandler socket, Consumer<Throwable> failed) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
         int port = Integer.parseInt(address.substring(colon + 1));
@@ -61,7 +70,7 @@ public final class EdgeDialer implements AutoCloseable {
                                 .addLast(
                                         new HttpClientCodec(),
                                         new HttpObjectAggregator(ANSWER_BYTES_MAX),
-                                        new WebSocketClientProtocolHandler(config(address, protocol)),
+                                        new WebSocketClientProtocolHandler(config(address + path, protocol)),
                                         socket);
                     }
                 })
@@ -73,9 +82,9 @@ public final class EdgeDialer implements AutoCloseable {
                 });
     }
 
-    private static WebSocketClientProtocolConfig config(String address, String protocol) {
+    private static WebSocketClientProtocolConfig config(String target, @Nullable String protocol) {
         return WebSocketClientProtocolConfig.newBuilder()
-                .webSocketUri(URI.create("ws://" + address + "/connection/websocket"))
+                .webSocketUri(URI.create("ws://" + target))
                 .subprotocol(protocol)
                 .maxFramePayloadLength(FRAME_BYTES_MAX)
                 .handleCloseFrames(false)

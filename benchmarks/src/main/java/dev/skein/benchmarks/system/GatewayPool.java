@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.client.SkeinClient;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.ClusterState;
@@ -32,6 +33,7 @@ import java.util.stream.Collectors;
  */
 public final class GatewayPool implements AutoCloseable {
 
+    private static final Duration START = Duration.ofMinutes(3);
     private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(3);
 
     /**
@@ -105,6 +107,13 @@ public final class GatewayPool implements AutoCloseable {
             process.terminate();
             stopping.add(process);
         }
+    }
+
+    /** Starts gateways that keep their clients, and waits until they are ready. */
+    public void start(int count) throws IOException {
+        configure("shedding", Map.of("settled", "24h"));
+        scaleTo(count);
+        Waiting.until(count + " ready gateways", START, Duration.ofMillis(500), () -> probe().size() == count);
     }
 
     /** The count that was last asked for. */

@@ -56,7 +56,15 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String o
 
     /** Their clients are not the Java client, and have no TLS. */
     private static final Set<String> PLAINTEXT_ONLY = Set.of(
-            "fanout-streams", "fanout-sockets", "overload", "idle-sockets", "gateways", "gateway-ramp", "audience");
+            "fanout-streams",
+            "fanout-sockets",
+            "overload",
+            "idle-sockets",
+            "gateways",
+            "gateway-ramp",
+            "audience",
+            "neighbour",
+            "broadcast");
 
     /** Some workloads have all subscribers at one node, on purpose. */
     private static final Map<String, Object> NOBODY_MOVES = Map.of("shedding", Map.of("settled", "24h"));

@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.workload;
 
+import com.google.common.collect.Comparators;
 import dev.skein.benchmarks.audience.Audience;
 import dev.skein.benchmarks.audience.AudiencePlan;
 import dev.skein.benchmarks.audience.AudienceReport;
@@ -7,7 +8,6 @@ import dev.skein.benchmarks.audience.AudienceReport.RoomState;
 import dev.skein.benchmarks.audience.Tokens;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
-import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.measure.Memory;
 import dev.skein.benchmarks.measure.ProcessGauge;
 import dev.skein.benchmarks.report.Figure;
@@ -15,6 +15,7 @@ import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Shape;
 import dev.skein.benchmarks.system.GatewayPool;
 import dev.skein.benchmarks.system.RunningGateways;
+import dev.skein.client.admin.Preset;
 import dev.skein.core.Limits;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -29,9 +31,12 @@ import java.util.stream.Stream;
 
 /** One audience from its arrival on fresh gateways to the loss of one of them. Used by one thread. */
 final class AudienceRun implements AutoCloseable {
-    private static final Duration START = Duration.ofMinutes(3);
     private static final Duration PROGRESS = Duration.ofSeconds(10);
     private static final String READS = "skein_deliver_replica_reads_total";
+
+    /** A larger audience acts over a longer period. Each viewer costs the servers two writes. */
+    private static final int ACTING_PER_SECOND_MAX = 500;
+
     private static final double MICROS = 1e6;
 
     private final RunningTarget target;
@@ -44,13 +49,14 @@ final class AudienceRun implements AutoCloseable {
     AudienceRun(RunningTarget target, Shape shape, Settings settings) {
         this.target = target;
         this.shape = shape;
-        period = settings.measure();
+        period = Comparators.max(settings.measure(), Duration.ofSeconds(shape.subscribers() / ACTING_PER_SECOND_MAX));
         pool = ((RunningGateways) target).newGatewayPool(Limits.SESSIONS_MAX);
     }
 
     Figures measure() throws IOException {
-        try (RoomWriters writers =
-                new RoomWriters(target.connectSkein(), shape.shards(), shape.channels(), shape.payloadBytes())) {
+        Optional<Preset> preset = Optional.of(shape.channels() == 1 ? Preset.LIVE : Preset.CHAT);
+        try (RoomWriters writers = new RoomWriters(
+                target.connectSkein(), shape.shards(), shape.channels(), shape.payloadBytes(), preset)) {
             startGateways();
             try (Audience audience = new Audience(new AudiencePlan(pool.edges(), writers.rooms(), tokens), viewers())) {
                 return arrive(audience).withAll(act(audience, writers)).withAll(loseGateway(audience, writers));
@@ -66,13 +72,7 @@ final class AudienceRun implements AutoCloseable {
     private void startGateways() throws IOException {
         int count = 2 + (viewers() - 1) / Audience.SOCKETS_OF_PROCESS_MAX;
         pool.configure("access", tokens.access());
-        pool.configure("shedding", Map.of("settled", "24h"));
-        pool.scaleTo(count);
-        Waiting.until(
-                count + " ready gateways",
-                START,
-                Duration.ofMillis(500),
-                () -> pool.probe().size() == count);
+        pool.start(count);
     }
 
     private Figures arrive(Audience audience) throws IOException {

@@ -3,7 +3,6 @@ package dev.skein.benchmarks.workload;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Shape;
-import java.io.IOException;
 import java.util.List;
 
 /** What a crowd costs: viewers of one room, and users with 20 rooms each, at two sizes. */
@@ -30,25 +29,12 @@ final class Audiences implements OwnWorkload {
 
     @Override
     public Exercise open(RunningTarget target, Shape shape, Settings settings) {
-        return new Exercise() {
-            private String note = "";
-
-            @Override
-            public Figures measure() throws IOException {
-                try (AudienceRun run = new AudienceRun(target, shape, settings)) {
-                    Figures figures = run.measure();
-                    note = run.note();
-                    return figures;
-                }
+        return new NotedExercise(note -> {
+            try (AudienceRun run = new AudienceRun(target, shape, settings)) {
+                Figures figures = run.measure();
+                note.accept(run.note());
+                return figures;
             }
-
-            @Override
-            public String note() {
-                return note;
-            }
-
-            @Override
-            public void close() {}
-        };
+        });
     }
 }

@@ -11,6 +11,7 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Preset;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,16 +35,17 @@ final class RoomWriters implements AutoCloseable {
     private int written;
 
     /** Creates the rooms in a namespace of their own, each with some messages. */
-    RoomWriters(SkeinClient client, int shards, int roomCount, int payloadBytes) {
+    RoomWriters(SkeinClient client, int shards, int roomCount, int payloadBytes, Optional<Preset> preset) {
         this.client = client;
         String namespace = "audience-" + UUID.randomUUID().toString().substring(0, 8);
         rooms = IntStream.range(0, roomCount)
                 .mapToObj(i -> namespace + ":r" + i)
                 .toList();
         text = "x".repeat(payloadBytes);
-        BlockingClient.await(client.admin()
-                .createNamespace(
-                        NamespaceSpec.named(namespace).withShards(shards).withChanges()));
+        NamespaceSpec.Builder spec =
+                NamespaceSpec.builder(namespace).shards(shards).changes(true);
+        preset.ifPresent(spec::preset);
+        BlockingClient.await(client.admin().createNamespace(spec.build()));
         for (int i = 0; i < (roomCount == 1 ? ONE_ROOM_MESSAGES : MANY_ROOMS_MESSAGES); i++) {
             List<CompletableFuture<Receipt>> receipts =
                     rooms.stream().map(room -> client.publish(room, message())).toList();
@@ -63,6 +65,11 @@ final class RoomWriters implements AutoCloseable {
             client.blocking().publish(rooms.get(written++ % rooms.size()), message());
             Measuring.letPass(period.dividedBy(messages));
         }
+    }
+
+    /** Does not wait for the receipt. */
+    void send(String room) {
+        var unused = client.publish(room, message());
     }
 
     /** A new message, an edit, a deletion by a change and one without, in the first room. */

@@ -37,7 +37,9 @@ public final class Workloads {
             new SocketOutage(),
             new GatewayScaling(),
             new GatewayRamp(),
-            new Audiences());
+            new Audiences(),
+            new Neighbour(),
+            new Broadcast());
 
     private Workloads() {}
 
