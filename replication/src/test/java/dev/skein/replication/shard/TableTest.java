@@ -14,6 +14,7 @@ import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Table;
 import dev.skein.replication.store.InMemoryShardStore;
+import dev.skein.replication.store.ShardStore;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -76,6 +77,7 @@ final class TableTest {
         assertEquals(
                 keys.stream().sorted().toList(),
                 Stream.of(Table.values()).map(Table::key).distinct().sorted().toList());
+        assertEquals(-1, keys.indexOf(ShardStore.HEAD_JOURNAL), "the store keeps its journal under this byte");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.skein.replication.shard.change;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
@@ -68,7 +67,7 @@ record MessageLists(ChannelHead head) {
             }
         }
         byte[] newest = writes.get(key(NEWEST));
-        if (newest != null && Iterables.getLast(read(newest)).serial <= serials.last()) {
+        if (newest != null && lastSerial(read(newest)) <= serials.last()) {
             writes.remove(key(NEWEST));
         }
     }
@@ -90,7 +89,7 @@ record MessageLists(ChannelHead head) {
             if (!messages.isEmpty()) {
                 RowWriter row = new RowWriter();
                 messages.forEach(each -> each.write(row));
-                writes.put(Keys.lastNumber(key) == NEWEST ? key : key(Iterables.getLast(messages).serial), row.done());
+                writes.put(Keys.lastNumber(key) == NEWEST ? key : key(lastSerial(messages)), row.done());
             }
             next = serials.higher(Keys.lastNumber(key));
         }
@@ -118,6 +117,10 @@ record MessageLists(ChannelHead head) {
 
     private byte[] key(long serial) {
         return Keys.ofChannel(Keys.MESSAGE_LISTS, head.key(), serial);
+    }
+
+    private static long lastSerial(List<Listed> messages) {
+        return messages.get(messages.size() - 1).serial;
     }
 
     private static List<Listed> read(byte[] stored) {

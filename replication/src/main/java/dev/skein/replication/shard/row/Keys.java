@@ -113,7 +113,7 @@ public final class Keys {
     public static final byte OBSOLETE = 'r';
 
     /** Channel name, last serial to a list of original messages: see {@code MessageLists}. Derived from labels. */
-    public static final byte MESSAGE_LISTS = 'h';
+    public static final byte MESSAGE_LISTS = 'l';
 
     /** Hash of a channel and a user to the time of their last message, and the end of their pause. From level 8 on. */
     public static final byte PAUSES = 'p';
