@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.BlockingClient;
+import dev.skein.client.Change;
 import dev.skein.client.Closed;
 import dev.skein.client.Deletion;
 import dev.skein.client.Message;
@@ -29,6 +30,7 @@ import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.BackupOptions;
@@ -343,6 +345,35 @@ class BackupIT {
         assertNote(report, "undo removals to get them (1 in kv:purged)");
         target.blocking().publish("kv:doc", OutgoingMessage.of("a2").withKey("a"));
         assertEquals("SUPERSEDED SUPERSEDED c1 b2 a2", texts(target, "kv:doc"));
+    }
+
+    @Test
+    void untilGivesUsersTheReadMarkersThatCompactionHasRemovedSince() {
+        await(source.admin()
+                .createNamespace(NamespaceSpec.builder("marks")
+                        .preset(Preset.CHAT)
+                        .build()
+                        .withShards(1)));
+        publish(source, "marks:a", "1", "2");
+        mark("ann", 1);
+        Receipt erased = mark("bob", 1);
+        create("marks");
+        Instant until = Instant.now();
+        eventually(() -> assertTrue(Instant.now().isAfter(until.plusMillis(1))));
+        mark("ann", 2);
+        await(source.deletions().delete(Deletion.of("marks:a", erased.serial())));
+        assertEquals("1 2 DELETED DELETED ", texts(source, "marks:a"));
+        create("marks");
+
+        restore(RESTORE.withUntil(until));
+
+        assertEquals("1 2  DELETED", texts(target, "marks:a"));
+    }
+
+    private static Receipt mark(String user, long serial) {
+        return source.blocking()
+                .publish(
+                        "marks:a", OutgoingMessage.ofChange(Change.read(serial)).withUser(user));
     }
 
     @Test

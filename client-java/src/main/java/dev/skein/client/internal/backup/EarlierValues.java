@@ -32,16 +32,28 @@ final class EarlierValues {
 
     private record Key(String channel, String key) {}
 
+    private interface RunConsumer {
+        void accept(MessageRun run) throws InvalidProtocolBufferException;
+    }
+
     private final Map<String, NavigableSet<Long>> serials = new HashMap<>();
 
     /** @param removals the tables of the plan's removal sources */
     EarlierValues(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis, Shortfall withheld) {
         if (plan.hasLaterRemovals() && removals.stream().anyMatch(RemovalTable::hasSuperseded)) {
-            find(plan, removals, untilMillis)
-                    .forEach((key, serial) -> serials.computeIfAbsent(key.channel, name -> new TreeSet<>())
-                            .add(serial));
+            find(plan, removals, untilMillis).forEach((key, serial) -> keep(key.channel, serial));
             plan.removalSources().forEach(source -> withholdDeleted(source, plan.settled(), withheld));
         }
+    }
+
+    /** For a namespace that compacts its rooms. It reads all files once more. */
+    void addMarkers(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
+        EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
+        plan.files().forEach(file -> forEachRun(file, markers::add));
+    }
+
+    private void keep(String channel, long serial) {
+        serials.computeIfAbsent(channel, name -> new TreeSet<>()).add(serial);
     }
 
     boolean contains(String channel, long serial) {
@@ -99,20 +111,26 @@ final class EarlierValues {
                 .toList();
         int settledFiles = plan.settledFiles();
         for (int i = 0; i <= settledFiles && i < plan.files().size(); i++) {
-            ShardFile file = plan.files().get(i);
-            try (ShardFileReader runs = file.runs()) {
-                while (runs.hasNext()) {
-                    for (MessageRun run : runs.next().getRunsList()) {
-                        if (run.getTimeMs() <= untilMillis) {
-                            update(values, run, i < settledFiles ? settled : List.of(), removals);
-                        }
-                    }
+            List<RemovalTable> before = i < settledFiles ? settled : List.of();
+            forEachRun(plan.files().get(i), run -> {
+                if (run.getTimeMs() <= untilMillis) {
+                    update(values, run, before, removals);
                 }
-            } catch (InvalidProtocolBufferException undecodable) {
-                throw file.damaged("a message cannot be decoded");
-            }
+            });
         }
         return values;
+    }
+
+    private static void forEachRun(ShardFile file, RunConsumer consumer) {
+        try (ShardFileReader runs = file.runs()) {
+            while (runs.hasNext()) {
+                for (MessageRun run : runs.next().getRunsList()) {
+                    consumer.accept(run);
+                }
+            }
+        } catch (InvalidProtocolBufferException undecodable) {
+            throw file.damaged("a message cannot be decoded");
+        }
     }
 
     private static void update(

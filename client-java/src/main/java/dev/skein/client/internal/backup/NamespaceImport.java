@@ -37,7 +37,11 @@ final class NamespaceImport {
     long run(long untilMillis, RestoreLosses losses) {
         try {
             for (RestorePlan.Shard shard : plan.shards()) {
-                sources.add(new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report));
+                SourceShard source = new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report);
+                sources.add(source);
+                if (plan.spec().getRooms().hasCompactAfterMs()) {
+                    source.keepEarlierMarkers();
+                }
                 losses.findNeverCopied(shard);
             }
             mergeRuns(losses);

@@ -55,6 +55,13 @@ final class SourceShard implements AutoCloseable {
         this.earlier = new EarlierValues(plan, removals, untilMillis, losses.withheld);
     }
 
+    /** Call it before anything is read, if the namespace compacts its rooms. */
+    void keepEarlierMarkers() {
+        if (plan.hasLaterRemovals()) {
+            earlier.addMarkers(plan, removals, untilMillis);
+        }
+    }
+
     /** Reads on until there is a run; false at the end. */
     boolean hasRun() {
         while (runs.isEmpty()) {
