@@ -59,6 +59,7 @@ export interface LaneOwner {
  * One channel's unanswered messages, in order. The shard takes each sequence once, and only after the one before it,
  * so a resend can neither duplicate nor overtake. A message that fails leaves a gap in the sequences, and those behind
  * it continue under a new producer. Read markers can be repeated without harm, so their lane has no producer.
+ * If the namespace has a marker interval, they wait it out, and only the highest is sent.
  */
 export class Lane {
   readonly entries: Entry[] = [];
@@ -75,6 +76,9 @@ export class Lane {
   #window = WINDOW;
   #failures = 0;
   #lastError = 'not connected';
+  /** The longest wait that a refused marker was given, which comes close to the namespace's interval. */
+  #intervalMs = 0;
+  #nextMarkerMs = 0;
 
   constructor(
     private readonly channel: string,
@@ -87,9 +91,10 @@ export class Lane {
       this.#renumber(this.entries.length);
     }
     const receipt = new Deferred<Receipt>();
-    const deadlineMs = Date.now() + this.owner.timeoutMs;
+    const deadlineMs = Math.max(Date.now(), this.#nextMarkerMs) + this.owner.timeoutMs;
     const message = { channel: this.channel, data, change, deadlineMs, ...this.#nextNumber() };
     this.entries.push({ message, receipt, inDoubt: false });
+    this.#mergeMarkers();
     this.owner.save();
     if (!this.#backingOff) {
       this.resume();
@@ -113,7 +118,9 @@ export class Lane {
     }
     const first = this.entries[0]?.message;
     const send = this.owner.sender(this.channel);
-    if (first && send) {
+    if (first && this.#nextMarkerMs > Date.now()) {
+      this.#timer.set(this.#nextMarkerMs - Date.now(), () => this.resume());
+    } else if (first && send) {
       this.#fillWindow(first, send);
     } else if (first && this.#attempts.length === 0) {
       this.#timer.set(first.deadlineMs - Date.now(), () => this.resume());
@@ -133,7 +140,7 @@ export class Lane {
 
   #fillWindow(first: StoredMessage, send: Send): void {
     let bytes = this.#attempts.reduce((sum, attempt) => sum + attempt.bytes, 0);
-    for (const entry of this.entries.slice(this.#attempts.length, this.#window)) {
+    for (const entry of this.entries.slice(this.#attempts.length, this.#intervalMs > 0 ? 1 : this.#window)) {
       const { channel, data, producer, sequence } = entry.message;
       if (producer !== first.producer || bytes >= WINDOW_BYTES) {
         return;
@@ -167,6 +174,7 @@ export class Lane {
       this.#attempts.shift();
       this.#window = Math.min(WINDOW, this.#window + 1);
       this.#failures = 0;
+      this.#delayMarkers(this.#intervalMs);
     }
     this.owner.save();
     this.resume();
@@ -189,7 +197,12 @@ export class Lane {
   #refused(error: SkeinError): void {
     const overtook = error.code === ErrorCode.outOfSequence && this.#attempts[0]?.pipelined === true;
     this.#abandonAttempts();
-    if (overtook) {
+    const tooSoon = !this.numbered && error.code === ErrorCode.slowMode && error.retryAfterMs;
+    if (tooSoon) {
+      this.#delayMarkers(tooSoon);
+      this.#mergeMarkers();
+    }
+    if (overtook || tooSoon) {
       this.owner.save();
       this.resume();
       return;
@@ -211,6 +224,29 @@ export class Lane {
     const throttled = error.code === ErrorCode.tooManyRequests && this.#failures < THROTTLED_RETRIES;
     const delayMs = backoffMs(this.#failures++, throttled ? THROTTLED_RETRY_MS_MAX : RETRY_MS_MAX);
     this.#timer.set(Math.max(delayMs, error.retryAfterMs ?? 0), () => this.resume());
+  }
+
+  #delayMarkers(waitMs: number): void {
+    if (waitMs > 0) {
+      this.#intervalMs = Math.max(this.#intervalMs, waitMs);
+      this.#nextMarkerMs = Date.now() + waitMs;
+      this.entries.forEach(({ message }) => (message.deadlineMs = this.#nextMarkerMs + this.owner.timeoutMs));
+    }
+  }
+
+  /** Of the unsent markers of one epoch, the highest stays, and gives the others its outcome. */
+  #mergeMarkers(): void {
+    for (let i = this.entries.length - 1; this.#intervalMs > 0 && i > this.#attempts.length; i--) {
+      const pair = this.entries.slice(i - 1, i + 1);
+      const [low, high] = pair.sort((a, b) => (a.message.change?.target ?? 0) - (b.message.change?.target ?? 0));
+      if (low && high && low.message.change?.epoch === high.message.change?.epoch) {
+        high.receipt.promise.then(
+          (receipt) => low.receipt.resolve(receipt),
+          (error: unknown) => low.receipt.reject(toError(error)),
+        );
+        this.entries.splice(i - 1, 2, high);
+      }
+    }
   }
 
   #awaitsSubscription({ code }: SkeinError): boolean {

@@ -116,7 +116,9 @@ export function toReceipt(wire: WireReceipt): Receipt {
 }
 
 export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {} }: WireMessage): Message<T> {
-  const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...own } = tags;
+  const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...rest } = tags;
+  const { 'skein-edge-moderator': forAll, ...own } = rest;
+  const moderator = forAll ? { moderator: true } : {};
   return {
     serial: offset ?? 0,
     ephemeral: !offset,
@@ -125,7 +127,7 @@ export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {}
     base64: b64data,
     author: info && { user: info.user, client: info.client, info: info.conn_info, channelInfo: info.chan_info },
     key,
-    change: kind ? { kind: kind as ChangeKind, target: Number(target), reaction } : undefined,
+    change: kind ? { kind: kind as ChangeKind, target: Number(target), reaction, ...moderator } : undefined,
     tags: own,
   };
 }

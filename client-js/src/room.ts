@@ -3,7 +3,6 @@ import type { Change, FoldedMessage } from './changes.js';
 import type { Skein } from './client.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import type { Message, Position, Receipt } from './messages.js';
-import { ReadMarker } from './read-marker.js';
 import { RoomLoader, type RoomReads } from './room-loader.js';
 import type { SubscribeOptions, Subscription } from './subscription.js';
 import type { Summary, SummaryOptions } from './summary.js';
@@ -58,7 +57,6 @@ export class Room<T = unknown> {
   #expiryAtMs = Infinity;
   readonly #expiry = new Timer();
   readonly #loader: RoomLoader<T>;
-  readonly #marker = new ReadMarker((target) => this.#change({ kind: 'read', target }));
   readonly #closing = new Deferred<never>();
   readonly #abort = () => this.close();
 
@@ -140,7 +138,7 @@ export class Room<T = unknown> {
   /** Marks a message and all before it as read; by default the last. It waits out a marker interval. */
   async markRead(target = this.messages.at(-1)?.serial ?? 0): Promise<void> {
     if (target > this.read) {
-      await this.#marker.advance(target);
+      await this.#change({ kind: 'read', target });
     }
   }
 

@@ -21,6 +21,7 @@ interface Call {
 interface SdkInternals {
   _callbacks: Record<string, Call>;
   _registerCall: (id: number, callback: unknown, errback: Call['errback']) => void;
+  _handleReply: (reply: { id: number; error?: object }, next: unknown) => void;
   _connectResponse: (result: Greeting) => void;
   _dataReceived: (data: string, transportId: number) => void;
   _waitServerPing: () => void;
@@ -43,14 +44,23 @@ export interface SdkListener {
 }
 
 /**
- * Makes the SDK accept frames in parts, and keep a publication's time and key. Once it is connected, its commands have
- * no timers, because a response may need any time on a slow link: see {@link expireCalls}.
+ * Makes the SDK accept frames in parts, and keep all fields of publications and errors. Once it is connected, its
+ * commands have no timers, because a response may need any time on a slow link: see {@link expireCalls}.
  */
 export function adapt(client: Centrifuge, listener: SdkListener): void {
   const sdk = client as unknown as SdkInternals;
   const connected = sdk._connectResponse.bind(sdk);
   const received = sdk._dataReceived.bind(sdk);
+  const handleReply = sdk._handleReply.bind(sdk);
   let parts = '';
+  sdk._handleReply = (reply, next) => {
+    const call = sdk._callbacks[reply.id];
+    if (call && reply.error && 'retry_after_ms' in reply.error) {
+      const { errback } = call;
+      call.errback = (failure) => errback({ ...failure, error: { ...reply.error, ...failure.error } });
+    }
+    handleReply(reply, next);
+  };
   sdk._getPublicationContext = (_channel, publication) => publication;
   sdk._connectResponse = (result) => {
     sdk._registerCall = (id, callback, errback) => {

@@ -1,23 +1,44 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ReadMarker } from '../dist/read-marker.js';
+import { setImmediate as turn } from 'node:timers/promises';
+import { Outbox } from '../dist/outbox.js';
 
-test('markers that wait out an interval are sent as one', async () => {
+const RECEIPT = { offset: 9, epoch: 'e', time: 1 };
+
+function open(send, items = new Map()) {
+  const storage = { getItem: (key) => items.get(key) ?? null, setItem: (key, value) => items.set(key, value) };
+  const outbox = new Outbox({ outbox: { storage, user: 'ann' } }, () => send, () => false);
+  outbox.restore();
+  return (target) => outbox.add('chat:a', undefined, { kind: 'read', target });
+}
+
+test('markers that wait out an interval are sent as one, however long it is', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
   const sent = [];
-  const marker = new ReadMarker(async (target) => {
-    if (sent.push(target) === 1) {
-      throw { code: 196, retry_after_ms: 5 };
-    }
-  });
+  const mark = open(({ change }) =>
+    sent.push(change.target) === 1 ? Promise.reject({ code: 196, retry_after_ms: 3.6e6 }) : Promise.resolve(RECEIPT),
+  );
+  const first = mark(1);
+  await turn();
 
-  await Promise.all([1, 3, 2].map((target) => marker.advance(target)));
+  const all = Promise.all([first, mark(3), mark(2)]);
+  t.mock.timers.tick(3.6e6);
 
+  await all;
   assert.deepEqual(sent, [1, 3]);
 });
 
-test('a refused marker does not hold up a later one', async () => {
-  const marker = new ReadMarker((target) => (target === 99 ? Promise.reject({ code: 192 }) : Promise.resolve()));
+test('a marker that waits is sent by the next page', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const items = new Map();
+  const mark = open(() => Promise.reject({ code: 196, retry_after_ms: 5_000 }), items);
+  void mark(1);
+  await turn();
+  void mark(2);
+  const sent = [];
 
-  await assert.rejects(marker.advance(99), { code: 192 });
-  await marker.advance(1);
+  open(({ change }) => sent.push(change.target) && Promise.resolve(RECEIPT), items);
+  t.mock.timers.tick(1);
+
+  assert.deepEqual(sent, [2]);
 });

@@ -155,9 +155,10 @@ test('the viewers of all regions are counted', async (t) => {
 
 test('slow mode holds across regions, and says for how long', async (t) => {
   await inRooms(t, 'ann').publish('live:slow', 'first');
+  const far = inRooms(t, 'ann', 'ap');
+  await eventually(() => far.status.state === 'connected' && far.status.region === 'ap');
 
-  const { code, retryAfterMs, outcomeUnknown } = await inRooms(t, 'ann', 'ap').publish('live:slow', 'second')
-    .catch((error) => error);
+  const { code, retryAfterMs, outcomeUnknown } = await far.publish('live:slow', 'second').catch((error) => error);
 
   assert.deepEqual([code, retryAfterMs > 3_000_000, outcomeUnknown], [196, true, false]);
 });
