@@ -1175,7 +1175,8 @@ components:
     ApiChange:
       type: object
       description: See skein.client.v1.Change. Subscribers get it as the tags skein-edge-change,
-        skein-edge-target and skein-edge-reaction.
+        skein-edge-target and skein-edge-reaction. A moderator's removal of a reaction
+        for all users also has skein-edge-moderator.
       properties:
         kind:
           type: string

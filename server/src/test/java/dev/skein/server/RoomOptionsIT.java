@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +74,21 @@ class RoomOptionsIT {
     }
 
     @Test
+    void aUserWhoIgnoresSlowModeIsSoonRefusedWithoutTheLog() {
+        create("flood", "slow_mode_ms: 3600000");
+        EdgeClient eve = connect("eve", cluster.gateway);
+
+        eventually(() -> {
+            List<Integer> codes = IntStream.range(0, 200)
+                    .mapToObj(
+                            i -> publish(eve, "a", "'data':1").at("/error/code").asInt())
+                    .toList();
+            assertTrue(codes.contains(111), codes::toString);
+        });
+        assertAccepted(publish(connect("bob", cluster.gateway), "a", "'data':1"));
+    }
+
+    @Test
     void oneChannelCanHaveASlowModeOfItsOwn() {
         create("single", "slow_mode_ms_by_channel {key: 'hot' value: 3600000}");
         EdgeClient ann = connect("ann", cluster.gateway);
@@ -80,8 +96,10 @@ class RoomOptionsIT {
         assertEquals(196, publish(ann, "hot", "'data':1").at("/error/code").asInt());
 
         AccessProbe altered = cluster.asRoot(
-                "Admin/AlterNamespace", "name: 'single' rooms {slow_mode_ms_by_channel {key: 'hot' value: 0}}");
+                "Admin/AlterNamespace",
+                "name: 'single' rooms {slow_mode_resets: 'hot' slow_mode_ms_by_channel {key: 'staff' value: 0}}");
 
+        assertTrue(altered.has("staff"), altered::toString);
         assertFalse(altered.has("hot"), altered::toString);
         eventually(() -> assertAccepted(publish(ann, "hot", "'data':1")));
     }
@@ -105,6 +123,7 @@ class RoomOptionsIT {
         for (int i = 0; i < 10; i++) {
             assertTrue(publish(eve.get(1), "a", first).at("/rpc/data/duplicate").asBoolean());
         }
+        assertAccepted(publish(eve.get(0), "a", "'data':1,'ephemeral':true"));
         assertAccepted(publish(connect("bob", cluster.gateway), "a", "'data':1"));
     }
 
@@ -160,7 +179,7 @@ class RoomOptionsIT {
                 json("[{'reaction':'\u2764\ufe0f','count':2,'own':true}]"),
                 reactions(ann).toString());
 
-        String clear = reaction("unreact", "\\u2764\\ufe0f", ",'moderator':true");
+        String clear = reaction("unreact", "\\u2764", ",'moderator':true");
         assertEquals(103, publish(ann, "a", clear).at("/error/code").asInt());
         assertAccepted(publish(connect(token("mod", "'delete'"), cluster.gateway), "a", clear));
         assertTrue(reactions(ann).isEmpty());

@@ -7,8 +7,10 @@ import dev.skein.client.Header;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Payload;
 import dev.skein.client.PublishOptions;
+import dev.skein.client.Reason;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.core.Limits;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.TextFiles;
@@ -157,7 +159,20 @@ public final class PublishCommand implements Callable<Integer> {
                 ? OptionalLong.empty()
                 : OptionalLong.of(expectedLastSerial + (ephemeral ? 0 : published));
         PublishOptions options = new PublishOptions(atomic, ephemeral, expected, Optional.empty());
-        List<Receipt> receipts = client.blocking().publish(channel, messages, options);
+        List<Receipt> receipts;
+        try {
+            receipts = client.blocking().publish(channel, messages, options);
+        } catch (SkeinException refused) {
+            if (refused.reason() != Reason.BATCH_TOO_LARGE
+                    || refused.outcomeUnknown()
+                    || atomic
+                    || messages.size() == 1) {
+                throw refused;
+            }
+            // A namespace may limit how many messages a user sends at once.
+            messages.forEach(message -> send(client, output, List.of(message)));
+            return;
+        }
         published += receipts.size();
         for (Receipt receipt : receipts) {
             output.print(

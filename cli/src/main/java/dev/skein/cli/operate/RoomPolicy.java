@@ -30,7 +30,8 @@ final class RoomPolicy {
     @Option(
             names = "--slow-mode",
             paramLabel = "[CHANNEL=]DURATION",
-            description = "Least time between a user's messages, in one channel or all; 0: off. Repeatable.")
+            description = "Least time between a user's messages, in one channel or all; 0: off; CHANNEL=default: as"
+                    + " the namespace. Repeatable.")
     private List<String> slowModes = new ArrayList<>();
 
     @Option(
@@ -85,16 +86,19 @@ final class RoomPolicy {
 
     private static RoomOptions withSlowMode(RoomOptions rooms, String given, String prefix) {
         int equals = given.lastIndexOf('=');
-        Duration pause = Durations.parseLimit("--slow-mode", given.substring(equals + 1));
+        String value = given.substring(equals + 1);
         if (equals < 0) {
-            return rooms.withSlowMode(pause);
+            return rooms.withSlowMode(Durations.parseLimit("--slow-mode", value));
         }
         Checks.check(
                 given.startsWith(prefix) && equals > prefix.length(),
                 "--slow-mode",
                 given,
                 "a duration, or a channel of this namespace and a duration, such as " + prefix + "lobby=10s");
-        return rooms.withSlowMode(given.substring(prefix.length(), equals), pause);
+        String name = given.substring(prefix.length(), equals);
+        return value.equals("default")
+                ? rooms.withSlowModeReset(name)
+                : rooms.withSlowMode(name, Durations.parseLimit("--slow-mode", value));
     }
 
     static Map<String, Object> json(RoomOptions rooms) {

@@ -31,6 +31,7 @@ public enum Preset {
                 all.userWritesPerSecond(),
                 all.slowMode(),
                 all.slowModeByChannel(),
+                all.slowModeResets(),
                 all.markerInterval(),
                 all.compactAfter(),
                 all.ephemeralInMemory(),

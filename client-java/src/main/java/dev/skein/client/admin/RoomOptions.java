@@ -1,10 +1,13 @@
 package dev.skein.client.admin;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * A namespace's limits for users, and how its rooms keep their state. Zero and false mean off. What is empty is off in
@@ -14,6 +17,7 @@ import java.util.OptionalInt;
  * @param userWritesPerSecond messages and changes of a user through one node
  * @param slowMode least time between two messages of a user in a channel; moderators are exempt
  * @param slowModeByChannel replaces that for single channels, named without the namespace
+ * @param slowModeResets in a change: channels that return to the slow mode of the namespace
  * @param markerInterval least time between two read markers of a user in a channel
  * @param compactAfter keeps one read marker per user, and withdrawn reactions and deletions for this long
  * @param ephemeralInMemory ephemeral messages from gateways and the server API bypass the log
@@ -24,6 +28,7 @@ public record RoomOptions(
         OptionalInt userWritesPerSecond,
         Optional<Duration> slowMode,
         Map<String, Duration> slowModeByChannel,
+        Set<String> slowModeResets,
         Optional<Duration> markerInterval,
         Optional<Duration> compactAfter,
         Optional<Boolean> ephemeralInMemory,
@@ -31,6 +36,7 @@ public record RoomOptions(
 
     public RoomOptions {
         slowModeByChannel = Map.copyOf(slowModeByChannel);
+        slowModeResets = Set.copyOf(slowModeResets);
     }
 
     /** With nothing set. */
@@ -40,6 +46,7 @@ public record RoomOptions(
                 OptionalInt.empty(),
                 Optional.empty(),
                 Map.of(),
+                Set.of(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -53,6 +60,7 @@ public record RoomOptions(
                 userWritesPerSecond,
                 slowMode,
                 slowModeByChannel,
+                slowModeResets,
                 markerInterval,
                 compactAfter,
                 ephemeralInMemory,
@@ -66,6 +74,7 @@ public record RoomOptions(
                 OptionalInt.of(value),
                 slowMode,
                 slowModeByChannel,
+                slowModeResets,
                 markerInterval,
                 compactAfter,
                 ephemeralInMemory,
@@ -79,13 +88,14 @@ public record RoomOptions(
                 userWritesPerSecond,
                 Optional.of(value),
                 slowModeByChannel,
+                slowModeResets,
                 markerInterval,
                 compactAfter,
                 ephemeralInMemory,
                 normalizeReactions);
     }
 
-    /** With this slow mode for one channel, named without the namespace. The namespace's own value removes it again. */
+    /** With this slow mode for one channel, named without the namespace. */
     public RoomOptions withSlowMode(String name, Duration value) {
         Map<String, Duration> byChannel = new HashMap<>(slowModeByChannel);
         byChannel.put(name, value);
@@ -94,6 +104,21 @@ public record RoomOptions(
                 userWritesPerSecond,
                 slowMode,
                 byChannel,
+                Sets.difference(slowModeResets, Set.of(name)),
+                markerInterval,
+                compactAfter,
+                ephemeralInMemory,
+                normalizeReactions);
+    }
+
+    /** For a change: returns one channel to the slow mode of the namespace. */
+    public RoomOptions withSlowModeReset(String name) {
+        return new RoomOptions(
+                userConnectionsMax,
+                userWritesPerSecond,
+                slowMode,
+                Maps.filterKeys(slowModeByChannel, other -> !other.equals(name)),
+                Sets.union(slowModeResets, Set.of(name)),
                 markerInterval,
                 compactAfter,
                 ephemeralInMemory,
@@ -107,6 +132,7 @@ public record RoomOptions(
                 userWritesPerSecond,
                 slowMode,
                 slowModeByChannel,
+                slowModeResets,
                 Optional.of(value),
                 compactAfter,
                 ephemeralInMemory,
@@ -120,6 +146,7 @@ public record RoomOptions(
                 userWritesPerSecond,
                 slowMode,
                 slowModeByChannel,
+                slowModeResets,
                 markerInterval,
                 Optional.of(value),
                 ephemeralInMemory,
@@ -133,6 +160,7 @@ public record RoomOptions(
                 userWritesPerSecond,
                 slowMode,
                 slowModeByChannel,
+                slowModeResets,
                 markerInterval,
                 compactAfter,
                 Optional.of(value),
@@ -146,6 +174,7 @@ public record RoomOptions(
                 userWritesPerSecond,
                 slowMode,
                 slowModeByChannel,
+                slowModeResets,
                 markerInterval,
                 compactAfter,
                 ephemeralInMemory,

@@ -8,7 +8,9 @@ import dev.skein.wire.Presets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Translates room options and presets between the API and the wire. */
 public final class RoomValues {
@@ -26,7 +28,8 @@ public final class RoomValues {
     public static dev.skein.proto.admin.v1.RoomOptions rooms(RoomOptions rooms) {
         var wire = dev.skein.proto.admin.v1.RoomOptions.newBuilder()
                 .putAllSlowModeMsByChannel(
-                        new TreeMap<>(Maps.transformValues(rooms.slowModeByChannel(), Duration::toMillis)));
+                        new TreeMap<>(Maps.transformValues(rooms.slowModeByChannel(), Duration::toMillis)))
+                .addAllSlowModeResets(new TreeSet<>(rooms.slowModeResets()));
         rooms.userConnectionsMax().ifPresent(wire::setUserConnectionsMax);
         rooms.userWritesPerSecond().ifPresent(wire::setUserWritesPerSecond);
         rooms.slowMode().map(Duration::toMillis).ifPresent(wire::setSlowModeMs);
@@ -43,6 +46,7 @@ public final class RoomValues {
                 wire.hasUserWritesPerSecond() ? OptionalInt.of(wire.getUserWritesPerSecond()) : OptionalInt.empty(),
                 ifSet(wire.hasSlowModeMs(), Duration.ofMillis(wire.getSlowModeMs())),
                 Maps.transformValues(wire.getSlowModeMsByChannelMap(), Duration::ofMillis),
+                Set.copyOf(wire.getSlowModeResetsList()),
                 ifSet(wire.hasMarkerIntervalMs(), Duration.ofMillis(wire.getMarkerIntervalMs())),
                 ifSet(wire.hasCompactAfterMs(), Duration.ofMillis(wire.getCompactAfterMs())),
                 ifSet(wire.hasEphemeralInMemory(), wire.getEphemeralInMemory()),

@@ -19,10 +19,9 @@ public final class RoomRules {
     static RoomOptions alter(RoomOptions present, RoomOptions change) {
         RoomOptions.Builder merged = present.toBuilder().mergeFrom(change);
         var byChannel = new TreeMap<>(merged.getSlowModeMsByChannelMap());
-        change.getSlowModeMsByChannelMap()
-                .keySet()
-                .forEach(channel -> byChannel.remove(channel, merged.getSlowModeMs()));
-        return merged.clearSlowModeMsByChannel()
+        change.getSlowModeResetsList().forEach(byChannel::remove);
+        return merged.clearSlowModeResets()
+                .clearSlowModeMsByChannel()
                 .putAllSlowModeMsByChannel(byChannel)
                 .build();
     }
@@ -30,6 +29,7 @@ public final class RoomRules {
     /** What is wrong with the options, or null. */
     static @Nullable String problem(String namespace, RoomOptions rooms) {
         try {
+            Checks.check(rooms.getSlowModeResetsCount() == 0, "rooms.slowModeResets", "set", "none in a new namespace");
             checkCount("rooms.userConnectionsMax", rooms.getUserConnectionsMax(), Limits.USER_LIMIT_MAX);
             checkCount("rooms.userWritesPerSecond", rooms.getUserWritesPerSecond(), Limits.USER_LIMIT_MAX);
             checkPause("rooms.slowMode", rooms.getSlowModeMs());

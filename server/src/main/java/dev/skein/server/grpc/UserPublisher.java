@@ -124,6 +124,13 @@ final class UserPublisher {
                 hooks.read(List.of(question.channel()), false, this::next, this::denied);
                 return;
             } else {
+                if (question.message().hasChange()) {
+                    question.message()
+                            .setChange(parts.check()
+                                    .asStored(
+                                            question.channel(),
+                                            question.message().getChange()));
+                }
                 hooks.publish(
                         question.channel(),
                         question.message().build(),

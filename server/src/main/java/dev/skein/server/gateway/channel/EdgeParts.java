@@ -4,6 +4,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.hook.Hooks;
+import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.messaging.fanout.Fanout;
@@ -14,6 +15,7 @@ import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loops;
+import dev.skein.server.runtime.loop.Turns;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -28,6 +30,7 @@ import java.util.random.RandomGenerator;
  * @param publishing to publish
  * @param fanout to subscribe and to read
  * @param folded to read folded history and unread counts
+ * @param readTurns bounds the reads that run for a user, by share
  * @param deleter to purge channels
  * @param audit records purges
  * @param presence who of its clients is in which channels
@@ -47,6 +50,7 @@ public record EdgeParts(
         Publisher.Parts publishing,
         Fanout fanout,
         FoldedReads folded,
+        Turns<Long> readTurns,
         ChannelDeleter deleter,
         Audit audit,
         PresenceDesk presence,
@@ -75,6 +79,7 @@ public record EdgeParts(
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),
                 messaging.folded(),
+                new Turns<>(EdgeLimits.READS_IN_FLIGHT_MAX),
                 messaging.deleter(),
                 audit,
                 messaging.presence(),

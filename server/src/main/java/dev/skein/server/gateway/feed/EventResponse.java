@@ -58,7 +58,7 @@ public final class EventResponse {
 
     /** Ends the response and closes the connection, so that a load balancer can send the retry to another node. */
     public void retryLater(String cause) {
-        write(": " + cause + "\n" + retry() + "\n");
+        write(": " + cause + "\n" + retry(0) + "\n");
         end();
     }
 
@@ -71,14 +71,15 @@ public final class EventResponse {
         if (permanent && !hasBegun()) {
             Answers.send(context, request, status, text);
         } else {
-            write(retry() + "event: refused\ndata: " + text.replace('\r', ' ').replace('\n', ' ') + "\n\n");
+            write(retry(error.getRetryAfterMs()) + "event: refused\ndata: "
+                    + text.replace('\r', ' ').replace('\n', ' ') + "\n\n");
             end();
         }
     }
 
     /** Random, so that the clients of one node do not all return at once. */
-    private String retry() {
-        return "retry: " + (RETRY_MILLIS_MIN + random.nextInt(RETRY_SPREAD_MILLIS)) + "\n";
+    private String retry(long afterMillis) {
+        return "retry: " + (Math.max(afterMillis, RETRY_MILLIS_MIN) + random.nextInt(RETRY_SPREAD_MILLIS)) + "\n";
     }
 
     private EndlessResponse stream() {

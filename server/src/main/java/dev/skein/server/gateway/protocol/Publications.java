@@ -29,6 +29,7 @@ public final class Publications {
     private static final String KIND_TAG = "skein-edge-change";
     private static final String TARGET_TAG = "skein-edge-target";
     private static final String REACTION_TAG = "skein-edge-reaction";
+    private static final String FOR_ALL_TAG = "skein-edge-moderator";
 
     private Publications() {}
 
@@ -182,6 +183,9 @@ public final class Publications {
                 .putTags(TARGET_TAG, Long.toString(change.getTarget()));
         if (!change.getReaction().isEmpty()) {
             publication.putTags(REACTION_TAG, change.getReaction());
+        }
+        if (ChangeKinds.clearsReaction(change)) {
+            publication.putTags(FOR_ALL_TAG, "true");
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.skein.server.gateway.session;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.HistoryResult;
 import dev.skein.proto.edge.v1.HookResult;
@@ -29,9 +30,11 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.messaging.publish.EmojiSpelling;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.Turns;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import java.util.HashMap;
@@ -155,8 +158,8 @@ final class Asking {
         if (!passesBeforeHook(request)) {
             return;
         }
-        var message =
-                ApiChanges.forHook(channel, request.data(), request.change()).setEphemeral(request.ephemeral());
+        Change change = asStored(channel, request.change());
+        var message = ApiChanges.forHook(channel, request.data(), change).setEphemeral(request.ephemeral());
         Numbering numbering = request.numbering();
         if (numbering != null) {
             message.setMessageId(numbering.messageId());
@@ -172,6 +175,19 @@ final class Asking {
                 session.client().decline(outcome, error -> session.client().refuse(commandId, error));
             }
         });
+    }
+
+    /** A hook must judge the spelling that is stored. */
+    private Change asStored(String channel, Change change) {
+        try {
+            return EmojiSpelling.asStored(change, parts.shards().rooms(namespaceOf(channel)));
+        } catch (ReplicationException deletedMeanwhile) {
+            return change;
+        }
+    }
+
+    private String namespaceOf(String channel) throws ReplicationException {
+        return parts.shards().locate(PrivateChannels.normalize(channel)).name().namespace();
     }
 
     /** If not, the publish has been refused. */
@@ -207,13 +223,11 @@ final class Asking {
 
     private @Nullable Error refusalByNamespace(String channel) {
         try {
-            String namespace = parts.shards()
-                    .locate(PrivateChannels.normalize(channel))
-                    .name()
-                    .namespace();
             return parts.publishing()
                     .limits()
-                    .flooding(namespace, session.credential().requester().share());
+                    .flooding(
+                            namespaceOf(channel),
+                            session.credential().requester().share());
         } catch (ReplicationException unknown) {
             return unknown.error();
         }
@@ -311,19 +325,38 @@ final class Asking {
         } else if (begin(commandId)) {
             reading++;
             readHooks.ask(
-                    commandId,
-                    channels,
-                    content,
-                    () -> replyWhenRead(commandId, read.get(), reply),
-                    () -> wasRead(() -> {}));
+                    commandId, channels, content, () -> readInTurn(commandId, read, reply), () -> wasRead(() -> {}));
         }
     }
 
-    private <T> void replyWhenRead(int commandId, CompletableFuture<T> read, Consumer<T> reply) {
-        read.whenComplete((result, failure) -> loop.execute(() -> wasRead(
-                failure == null
-                        ? () -> reply.accept(result)
-                        : () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))))));
+    /** Encoding responses keeps the event loops busy, so all of a user's sessions together read no more than one may. */
+    private <T> void readInTurn(int commandId, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
+        long share = session.credential().requester().share();
+        if (share == Caller.SERVICE_SHARE) {
+            replyWhenRead(commandId, read.get(), reply, () -> {});
+            return;
+        }
+        Turns<Long>.Turn turn = parts.readTurns().of(share, loop);
+        turn.begin(() -> {
+            if (closed) {
+                turn.end();
+                wasRead(() -> {});
+            } else {
+                CompletableFuture<T> begun =
+                        CompletableFuture.completedFuture(read).thenCompose(Supplier::get);
+                replyWhenRead(commandId, begun, reply, turn::end);
+            }
+        });
+    }
+
+    private <T> void replyWhenRead(int commandId, CompletableFuture<T> read, Consumer<T> reply, Runnable done) {
+        read.whenComplete((result, failure) -> loop.execute(() -> {
+            done.run();
+            wasRead(
+                    failure == null
+                            ? () -> reply.accept(result)
+                            : () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))));
+        }));
     }
 
     private void wasRead(Runnable respond) {

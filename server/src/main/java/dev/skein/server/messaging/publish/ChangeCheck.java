@@ -1,10 +1,10 @@
 package dev.skein.server.messaging.publish;
 
-import com.google.common.base.Utf8;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.RoomOptions;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
@@ -35,12 +35,10 @@ final class ChangeCheck {
         }
     }
 
-    /** A valid reaction with normalised emoji. A moderator names a stored spelling, which may predate the option. */
-    static SectionView withNormalReaction(SectionView section, Change change) {
-        String normal = EmojiSpelling.normalize(change.getReaction());
-        if (normal.equals(change.getReaction())
-                || change.getModerator()
-                || Utf8.encodedLength(normal) > Limits.REACTION_BYTES_MAX) {
+    /** The section of a valid change, with its reaction spelled as the namespace stores it. */
+    static SectionView withNormalReaction(SectionView section, Change change, RoomOptions rooms) {
+        String normal = EmojiSpelling.asStored(change, rooms).getReaction();
+        if (normal.equals(change.getReaction())) {
             return section;
         }
         try {

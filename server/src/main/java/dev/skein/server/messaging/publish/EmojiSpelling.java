@@ -2,6 +2,10 @@ package dev.skein.server.messaging.publish;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.base.Utf8;
+import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.RoomOptions;
+import dev.skein.proto.client.v1.Change;
 import java.util.BitSet;
 import java.util.List;
 
@@ -9,7 +13,7 @@ import java.util.List;
  * Writes emoji in their fully qualified form (Unicode Technical Standard 51). Keyboards and emoji pickers differ in
  * whether they add the variation selector U+FE0F, so the same reaction comes in several spellings.
  */
-final class EmojiSpelling {
+public final class EmojiSpelling {
 
     private static final char AS_EMOJI = 0xFE0F;
     private static final char AS_TEXT = 0xFE0E;
@@ -32,6 +36,17 @@ final class EmojiSpelling {
             """);
 
     private EmojiSpelling() {}
+
+    /** A change with its reaction spelled as the namespace stores it. */
+    public static Change asStored(Change change, RoomOptions rooms) {
+        if (!rooms.getNormalizeReactions() || change.getReactionBytes().size() > Limits.REACTION_BYTES_MAX) {
+            return change;
+        }
+        String normal = normalize(change.getReaction());
+        return Utf8.encodedLength(normal) > Limits.REACTION_BYTES_MAX
+                ? change
+                : change.toBuilder().setReaction(normal).build();
+    }
 
     static String normalize(String text) {
         int[] points = text.codePoints().filter(point -> point != AS_EMOJI).toArray();

@@ -12,6 +12,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.access.Caller;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
@@ -37,8 +38,10 @@ public final class EphemeralRelay {
 
     private static final Logger log = LoggerFactory.getLogger(EphemeralRelay.class);
 
-    /** Waiting for one node. Reached: further messages are not sent to it. */
-    static final int WAITING_BYTES_MAX = 256 << 10;
+    /** Waiting for one node. A message may take half of what is free, so small ones still pass when large ones do not. */
+    static final int WAITING_BYTES_MAX = 2 << 20;
+    /** Of one user. Reached: that user's further messages are not sent to the node. */
+    static final int USER_WAITING_BYTES_MAX = 32 << 10;
 
     /** Between two calls to a node, so that a crowd costs few calls. */
     private static final long PAUSE_MILLIS = 20;
@@ -57,6 +60,7 @@ public final class EphemeralRelay {
 
     private static final class Waiting {
         final RelayEphemeralRequest.Builder request = RelayEphemeralRequest.newBuilder();
+        final Map<Long, Integer> bytesByShare = new HashMap<>();
         int bytes;
     }
 
@@ -79,14 +83,15 @@ public final class EphemeralRelay {
     }
 
     /** The receipts have no serial, and do not wait for any replica. */
-    PublishOutcome send(CheckedPublish publish) {
+    PublishOutcome send(CheckedPublish publish, long share) {
         boolean queued = false;
         for (NodeId node : shards.replicas(publish.shard())) {
-            queued |= enqueue(node, publish.section().bytes());
+            queued |= enqueue(node, publish.section().bytes(), share);
         }
         if (!queued) {
-            return new PublishOutcome.Refused(Errors.overloaded(
-                    "ephemeral messages: " + WAITING_BYTES_MAX + " bytes wait for each replica (expected: fewer)"));
+            return new PublishOutcome.Refused(
+                    Errors.overloaded("ephemeral messages: too many wait for each replica (expected: at most "
+                            + USER_WAITING_BYTES_MAX + " bytes of a user, " + WAITING_BYTES_MAX + " in all)"));
         }
         ReceiptRuns receipts = new ReceiptRuns(shards.namespace(publish.shard().namespace())
                 .map(NamespaceFacts::epoch)
@@ -118,15 +123,19 @@ public final class EphemeralRelay {
         }
     }
 
-    private synchronized boolean enqueue(NodeId node, ByteString section) {
+    private synchronized boolean enqueue(NodeId node, ByteString section, long share) {
         Waiting waiting = busy.get(node);
         if (waiting == null) {
             waiting = new Waiting();
             busy.put(node, waiting);
             loop.execute(() -> flush(node));
         }
-        if (waiting.bytes >= WAITING_BYTES_MAX) {
+        if (waiting.bytesByShare.getOrDefault(share, 0) >= USER_WAITING_BYTES_MAX
+                || (waiting.bytes > 0 && 2L * section.size() > WAITING_BYTES_MAX - waiting.bytes)) {
             return false;
+        }
+        if (share != Caller.SERVICE_SHARE) {
+            waiting.bytesByShare.merge(share, section.size(), Integer::sum);
         }
         // A copy, because the section may lie in a buffer that its connection uses again.
         waiting.request.addSections(ByteString.copyFrom(section.asReadOnlyByteBuffer()));

@@ -9,6 +9,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
@@ -235,15 +236,19 @@ public final class PublishCheck {
                 || !section.ephemeral() && bodies.allNamed()
                 || ChangeKinds.isMarker(bodies.change());
         SectionView full = place.hasShortName ? withFullNames(section) : section;
-        if (full != null
-                && ChangeKinds.isReaction(bodies.change().getKind())
-                && shards.rooms(facts.name()).getNormalizeReactions()) {
-            full = ChangeCheck.withNormalReaction(full, bodies.change());
+        if (full != null && ChangeKinds.isReaction(bodies.change().getKind())) {
+            full = ChangeCheck.withNormalReaction(full, bodies.change(), shards.rooms(facts.name()));
         }
         return full == null
                 ? new Refused(invalid("section", section.size() + " bytes", "a serialised Section"))
                 : new Passed(
                         new CheckedPublish(Objects.requireNonNull(place.shard), full, repeatable, timeout(timeoutMs)));
+    }
+
+    /** A change as its channel stores it, for a publish hook to judge. */
+    public Change asStored(String channel, Change change) {
+        return EmojiSpelling.asStored(
+                change, shards.rooms(ChannelName.parse(channel).namespace()));
     }
 
     private Error keysNotEnabled() {

@@ -4,6 +4,8 @@ import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.Turns;
 import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds what one user has unanswered on this node, over all their connections. A shard's queue is first come, first
- * served, so this also bounds how long others wait behind that user. Thread-safe.
+ * served, so only a part of that is in it at a time. Thread-safe.
  */
 public final class PublishShares {
 
-    /** For one shard. It is what a single gateway connection may have. */
-    static final int PUBLISHES_MAX = 256;
+    /** In one shard's queue. Further ones wait on this node. */
+    static final int PROPOSED_MAX = 64;
+    /** For one shard, with those that wait. */
+    static final int PUBLISHES_MAX = 4_096;
 
     /** For one shard: a quarter of its queue. */
     static final int BYTES_MAX = 4 << 20;
@@ -28,7 +32,9 @@ public final class PublishShares {
     private final Map<Lane, Held> byLane = new HashMap<>();
     private final Map<Long, Long> bytesByUser = new HashMap<>();
 
-    private record Lane(long share, ShardId shard) {}
+    private final Turns<Lane> turns = new Turns<>(PROPOSED_MAX);
+
+    record Lane(long share, ShardId shard) {}
 
     private static final class Held {
         int publishes;
@@ -57,6 +63,10 @@ public final class PublishShares {
         held.bytes += publish.bytes();
         bytesByUser.put(share, ofUser);
         return null;
+    }
+
+    Turns<Lane>.Turn turn(long share, CheckedPublish publish, Loop loop) {
+        return turns.of(new Lane(share, publish.shard()), loop);
     }
 
     synchronized void release(long share, CheckedPublish publish) {

@@ -34,8 +34,8 @@ public final class Publisher {
 
     // Keyed by existing shards; idle lanes go with the tick.
     private final Map<ShardId, PublishLane> lanes = new HashMap<>();
-    /** The unanswered publishes of users, with their shares. */
-    private final IdentityHashMap<CheckedPublish, Long> charged = new IdentityHashMap<>(0);
+    /** The unanswered publishes of users, with what ends their charge. */
+    private final IdentityHashMap<CheckedPublish, Runnable> charged = new IdentityHashMap<>(0);
 
     private final Sender sender = new Sender();
 
@@ -115,14 +115,14 @@ public final class Publisher {
         bytesInFlight = 0;
         lanes.values().forEach(PublishLane::abandon);
         lanes.clear();
-        charged.forEach((publish, share) -> parts.shares.release(share, publish));
+        charged.values().forEach(Runnable::run);
         charged.clear();
         sender.leave();
     }
 
     private void admit(CheckedPublish publish, long share, Consumer<PublishOutcome> reply) {
         if (parts.relay.carries(publish)) {
-            PublishOutcome outcome = parts.relay.send(publish);
+            PublishOutcome outcome = parts.relay.send(publish, share);
             parts.metrics.done(publish, 0, outcome);
             reply.accept(outcome);
         } else if (inFlight >= Limits.PUBLISHES_IN_FLIGHT_MAX) {
@@ -137,7 +137,7 @@ public final class Publisher {
             String expected = "at most " + parts.unanswered.max() + " unanswered on the node";
             refuse(Errors.overloaded(Checks.text("publish bytes", publish.bytes(), expected)), reply);
         } else if (share == Caller.SERVICE_SHARE) {
-            submit(publish, reply);
+            submit(publish.shard(), accept(publish, reply));
         } else {
             submitForUser(publish, share, reply);
         }
@@ -150,26 +150,36 @@ public final class Publisher {
             refuse(refusal, reply);
             return;
         }
-        charged.put(publish, share);
-        submit(publish, outcome -> {
-            charged.remove(publish);
+        var turn = parts.shares.turn(share, publish, loop);
+        Runnable release = () -> {
             parts.shares.release(share, publish);
+            turn.end();
+        };
+        charged.put(publish, release);
+        PendingPublish pending = accept(publish, outcome -> {
+            charged.remove(publish);
+            release.run();
+            parts.limits.answered(publish, share, outcome);
             reply.accept(outcome);
         });
+        turn.begin(() -> submit(publish.shard(), pending));
     }
 
-    private void submit(CheckedPublish publish, Consumer<PublishOutcome> reply) {
+    private PendingPublish accept(CheckedPublish publish, Consumer<PublishOutcome> reply) {
         inFlight++;
         bytesInFlight += publish.bytes();
         long accepted = parts.time.nanoTime();
-        PendingPublish pending = new PendingPublish(publish, accepted, outcome -> {
+        return new PendingPublish(publish, accepted, outcome -> {
             inFlight--;
             bytesInFlight -= publish.bytes();
             parts.unanswered.giveBack(publish.bytes());
             parts.metrics.done(publish, parts.time.nanoTime() - accepted, outcome);
             reply.accept(outcome);
         });
-        lanes.computeIfAbsent(publish.shard(), this::newLane).submit(pending);
+    }
+
+    private void submit(ShardId shard, PendingPublish pending) {
+        lanes.computeIfAbsent(shard, this::newLane).submit(pending);
         startTicking();
     }
 

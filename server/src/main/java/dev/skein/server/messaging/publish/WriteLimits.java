@@ -9,6 +9,7 @@ import dev.skein.proto.admin.v1.RoomOptions;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.server.access.RateBucket;
 import dev.skein.server.access.Writer;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * that the shard enforces. Thread-safe.
  *
  * <p>Only the shard can tell the retry of an accepted message from a new one. A publish that is over a limit is
- * therefore still proposed, with {@code only_retry}. A second token bucket bounds what that adds to the log.
+ * therefore still proposed, with {@code only_retry}. Another token bucket bounds what that adds to the log, and the
+ * shard's refusals for slow mode count against it too.
  */
 public final class WriteLimits {
 
@@ -35,7 +37,7 @@ public final class WriteLimits {
     /** Twice what client-js has in flight for a channel. */
     static final int RETRY_CHECKS_AT_ONCE = 128;
 
-    /** Both buckets are full again by then. */
+    /** All buckets are full again by then. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(30);
 
     private final ShardMap shards;
@@ -45,7 +47,8 @@ public final class WriteLimits {
     /** A changed rate starts a new bucket. */
     private record Key(String namespace, long share, int perSecond) {}
 
-    private record Buckets(RateBucket writes, RateBucket retryChecks) {}
+    /** Typing indicators have a bucket of their own, so that they never delay the message. */
+    private record Buckets(RateBucket writes, RateBucket ephemeral, RateBucket retryChecks) {}
 
     /**
      * What becomes of a publish.
@@ -59,7 +62,7 @@ public final class WriteLimits {
         this.shards = shards;
         this.time = time;
         this.users = CacheBuilder.newBuilder()
-                .expireAfterAccess(FORGOTTEN_AFTER.toSeconds(), TimeUnit.SECONDS)
+                .expireAfterAccess(FORGOTTEN_AFTER)
                 .ticker(new Ticker() {
                     @Override
                     public long read() {
@@ -82,14 +85,18 @@ public final class WriteLimits {
             String expected = "at most " + batchMax + (pauseMillis != 0 ? " in slow mode" : " at once from a user");
             return onlyRetry(
                     publish,
-                    bucketsOf(namespace, writer, perSecond),
+                    bucketsOf(namespace, writer.share(), perSecond),
                     SectionRefusals.tooLarge("messages", messages, expected));
         }
+        Error flooding = pauseMillis == 0 ? null : flooding(namespace, writer.share());
+        if (flooding != null) {
+            return new Decision(null, flooding);
+        }
         if (perSecond != 0) {
-            Buckets buckets = bucketsOf(namespace, writer, perSecond);
-            long waitNanos = take(buckets.writes, messages);
+            Buckets buckets = bucketsOf(namespace, writer.share(), perSecond);
+            long waitNanos = take(publish.section().ephemeral() ? buckets.ephemeral : buckets.writes, messages);
             if (waitNanos > 0) {
-                return onlyRetry(publish, buckets, exceeded(namespace, perSecond, waitNanos));
+                return onlyRetry(publish, buckets, exceeded("writes", namespace, perSecond, waitNanos));
             }
         }
         return new Decision(
@@ -99,14 +106,22 @@ public final class WriteLimits {
                 null);
     }
 
-    /** Why a user's next publish would be refused at once, or null. A publish hook need not be asked about it then. */
+    /** Counts a refusal for slow mode, which has cost an entry in the log. */
+    void answered(CheckedPublish publish, long share, PublishOutcome outcome) {
+        if (outcome instanceof PublishOutcome.Refused refused
+                && refused.error().getReason() == Reason.REASON_SLOW_MODE) {
+            String namespace = publish.shard().namespace();
+            int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
+            var unused = take(bucketsOf(namespace, share, perSecond).retryChecks, 1);
+        }
+    }
+
+    /** The refusal of a user who has had too many refusals, or null. A publish hook need not be asked then. */
     public @Nullable Error flooding(String namespace, long share) {
-        int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
-        Buckets buckets = perSecond == 0 ? null : users.getIfPresent(new Key(namespace, share, perSecond));
-        long now = time.nanoTime();
-        return buckets == null || buckets.retryChecks.waitNanos(now) == 0 || buckets.writes.waitNanos(now) == 0
-                ? null
-                : exceeded(namespace, perSecond, buckets.writes.waitNanos(now));
+        Buckets buckets = users.getIfPresent(
+                new Key(namespace, share, shards.rooms(namespace).getUserWritesPerSecond()));
+        long waitNanos = buckets == null ? 0 : buckets.retryChecks.waitNanos(time.nanoTime());
+        return waitNanos == 0 ? null : exceeded("refused writes", namespace, RETRY_CHECKS_PER_SECOND, waitNanos);
     }
 
     private Decision onlyRetry(CheckedPublish publish, Buckets buckets, Error refusal) {
@@ -124,17 +139,19 @@ public final class WriteLimits {
         return waitNanos;
     }
 
-    private Buckets bucketsOf(String namespace, Writer writer, int perSecond) {
+    private Buckets bucketsOf(String namespace, long share, int perSecond) {
         long checksNanos = TimeUnit.SECONDS.toNanos(RETRY_CHECKS_AT_ONCE) / RETRY_CHECKS_PER_SECOND;
         return users.asMap()
                 .computeIfAbsent(
-                        new Key(namespace, writer.share(), perSecond),
+                        new Key(namespace, share, perSecond),
                         first -> new Buckets(
-                                new RateBucket(
-                                        Math.max(1, perSecond),
-                                        TimeUnit.SECONDS.toNanos(BURST_SECONDS),
-                                        time.nanoTime()),
+                                writeBucket(perSecond),
+                                writeBucket(perSecond),
                                 new RateBucket(RETRY_CHECKS_PER_SECOND, checksNanos, time.nanoTime())));
+    }
+
+    private RateBucket writeBucket(int perSecond) {
+        return new RateBucket(Math.max(1, perSecond), TimeUnit.SECONDS.toNanos(BURST_SECONDS), time.nanoTime());
     }
 
     /** The longest pause that applies to a message of the section; 0 if none does. */
@@ -162,9 +179,9 @@ public final class WriteLimits {
         return longest;
     }
 
-    private static Error exceeded(String namespace, int perSecond, long waitNanos) {
+    private static Error exceeded(String what, String namespace, int perSecond, long waitNanos) {
         String expected = "at most " + perSecond + " a second in namespace " + namespace;
-        return Errors.of(Reason.REASON_QUOTA_EXCEEDED, Checks.text("writes of this user", "too many", expected))
+        return Errors.of(Reason.REASON_QUOTA_EXCEEDED, Checks.text(what + " of this user", "too many", expected))
                 .toBuilder()
                 .setRetryAfterMs((int) (1 + TimeUnit.NANOSECONDS.toMillis(waitNanos)))
                 .build();
