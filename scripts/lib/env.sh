@@ -91,6 +91,6 @@ skein_exec() {
 skein_exec_test() {
   skein_build system-tests
   local support=("$skein_modules"/lib/skein-core-*-tests.jar)
-  export SKEIN_MAIN="$1" SKEIN_CLASSPATH="$skein_jar:${support[0]}"
+  export SKEIN_MAIN="$1" SKEIN_CLASSPATH="$skein_jar:${support[0]}" SKEIN_ROOT="$skein_root"
   skein_exec "${@:2}"
 }
