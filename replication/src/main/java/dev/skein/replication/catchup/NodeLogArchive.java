@@ -37,6 +37,7 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
     private final ShardBackfill backfill;
 
     private volatile long jumpedTo;
+    private volatile long loadedIndex;
     private volatile boolean stopped;
     private volatile @Nullable LongFunction<Optional<ByteBuffer>> recent;
 
@@ -62,9 +63,9 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
         backfill.storeWith(store);
     }
 
-    /** The index of the last snapshot that was loaded, or is being loaded. */
-    public long jumpedTo() {
-        return jumpedTo;
+    /** The state's index in the last snapshot that was loaded. While one is being loaded, an upper bound of it. */
+    public long loadedIndex() {
+        return loadedIndex;
     }
 
     /** Whether the replica is closed or fenced. */
@@ -75,6 +76,12 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
     @Override
     public void jumpsTo(long index) {
         jumpedTo = index;
+        loadedIndex = index;
+    }
+
+    @Override
+    public void jumped(long stateIndex) {
+        loadedIndex = stateIndex;
     }
 
     @Override

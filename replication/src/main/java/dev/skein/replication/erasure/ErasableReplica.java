@@ -77,9 +77,9 @@ final class ErasableReplica {
         return !archive.isStopped();
     }
 
-    /** The index of the last snapshot that the replica has loaded. */
+    /** The applied index of the last snapshot that the replica has loaded. */
     long loadedIndex() {
-        return archive.jumpedTo();
+        return archive.loadedIndex();
     }
 
     /**

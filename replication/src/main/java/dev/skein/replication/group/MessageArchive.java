@@ -24,6 +24,9 @@ public interface MessageArchive {
      */
     void jumpsTo(long index);
 
+    /** The snapshot is loaded. The state's index is lower than the snapshot's if that ends with Raft's own entries. */
+    default void jumped(long stateIndex) {}
+
     /** The entry of this index and term is committed, and with it all before. Means nothing if the log has another entry there. */
     void committed(long index, long term);
 

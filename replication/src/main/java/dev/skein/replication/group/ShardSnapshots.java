@@ -195,6 +195,7 @@ final class ShardSnapshots {
         if (machine.appliedIndex() < index) {
             archive.skip(new IndexRange(machine.appliedIndex() + 1, index));
         }
+        archive.jumped(Math.min(index, machine.appliedIndex()));
         durableIndex = index;
         withIndex = !IndexFiles.areNeededBy(directory);
         distance.written(machine.snapshotBytes(directory));

@@ -87,6 +87,25 @@ class ErasureIT {
     }
 
     @Test
+    void anErasureEndsOnAnIdleShardWhoseSnapshotEndsWithAnElection() {
+        create("idle", Retention.getDefaultInstance());
+        publish(message("kept"));
+        restartAll();
+        erase(ALL, "ann");
+        restartAll();
+
+        erase(ALL, "bob");
+
+        assertReadable(ALL, "kept");
+    }
+
+    private void restartAll() {
+        ALL.forEach(cluster::stop);
+        cluster.startAll();
+        schedule(NEVER, ALL);
+    }
+
+    @Test
     void erasesDeletedMessagesFromSealedAndActiveSegmentsAndKeepsTheirNeighbours() {
         create("delete", Retention.getDefaultInstance());
         publish(message("kept-1"), message("sealed"), message("kept-2"));
@@ -358,9 +377,14 @@ class ErasureIT {
 
     /** What the server does for a caller that waits. */
     private void erase(List<String> nodes) {
+        erase(nodes, "");
+    }
+
+    private void erase(List<String> nodes, String user) {
         EraseOnNodeRequest request = EraseOnNodeRequest.newBuilder()
                 .setTicket(TICKETS.incrementAndGet())
                 .setNamespace(shard.namespace())
+                .setUser(user)
                 .build();
         Map<String, ManagedChannel> channels = new HashMap<>();
         nodes.forEach(node -> channels.put(
