@@ -12,6 +12,8 @@ const THROTTLED_RETRY_MS_MAX = 200;
 const THROTTLED_RETRIES = 10;
 /** For how long a request may be on its way after its message's deadline. */
 const IN_TRANSIT_SECONDS = 60;
+/** After so many markers, the interval is learnt again, because it may have changed. */
+const PACED_MARKERS_MAX = 5;
 
 /** A message as it is stored until its outcome is known. */
 export interface StoredMessage {
@@ -79,6 +81,7 @@ export class Lane {
   /** The longest wait that a refused marker was given, which comes close to the namespace's interval. */
   #intervalMs = 0;
   #nextMarkerMs = 0;
+  #pacedMarkers = 0;
 
   constructor(
     private readonly channel: string,
@@ -174,6 +177,7 @@ export class Lane {
       this.#attempts.shift();
       this.#window = Math.min(WINDOW, this.#window + 1);
       this.#failures = 0;
+      this.#intervalMs = this.#pacedMarkers++ < PACED_MARKERS_MAX ? this.#intervalMs : 0;
       this.#delayMarkers(this.#intervalMs);
     }
     this.owner.save();
@@ -199,6 +203,7 @@ export class Lane {
     this.#abandonAttempts();
     const tooSoon = !this.numbered && error.code === ErrorCode.slowMode && error.retryAfterMs;
     if (tooSoon) {
+      this.#pacedMarkers = 0;
       this.#delayMarkers(tooSoon);
       this.#mergeMarkers();
     }
@@ -242,10 +247,23 @@ export class Lane {
       if (low && high && low.message.change?.epoch === high.message.change?.epoch) {
         high.receipt.promise.then(
           (receipt) => low.receipt.resolve(receipt),
-          (error: unknown) => low.receipt.reject(toError(error)),
+          (error: unknown) => this.#unmerge(low, toError(error)),
         );
         this.entries.splice(i - 1, 2, high);
       }
+    }
+  }
+
+  /** A marker is not to blame if a higher one has no target. */
+  #unmerge(entry: Entry, error: SkeinError): void {
+    if (error.code === ErrorCode.targetNotFound) {
+      entry.message.deadlineMs = Math.max(Date.now(), this.#nextMarkerMs) + this.owner.timeoutMs;
+      this.entries.push(entry);
+      this.#mergeMarkers();
+      this.owner.save();
+      this.resume();
+    } else {
+      entry.receipt.reject(error);
     }
   }
 

@@ -42,3 +42,16 @@ test('a marker that waits is sent by the next page', async (t) => {
 
   assert.deepEqual(sent, [2]);
 });
+
+test('a marker without a target fails alone', async () => {
+  const sent = [];
+  const mark = open(({ change: { target } }) => {
+    const code = sent.push(target) === 1 ? 196 : target === 99 ? 192 : 0;
+    return code ? Promise.reject({ code, retry_after_ms: 5 }) : Promise.resolve(RECEIPT);
+  });
+
+  const outcomes = await Promise.allSettled([1, 3, 99].map(mark));
+
+  assert.deepEqual(outcomes.map(({ status }) => status), ['fulfilled', 'fulfilled', 'rejected']);
+  assert.deepEqual(sent.slice(3), [99, 3]);
+});
