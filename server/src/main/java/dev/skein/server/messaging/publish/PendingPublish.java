@@ -26,6 +26,11 @@ final class PendingPublish {
 
     private boolean answered;
 
+    /** Attempts that the leader has not responded to, including recalled ones. */
+    private int attemptsOpen;
+
+    private Runnable afterAttempts = () -> {};
+
     PendingPublish(CheckedPublish publish, long nowNanos, Consumer<PublishOutcome> reply) {
         this.publish = publish;
         this.acceptedNanos = nowNanos;
@@ -36,7 +41,28 @@ final class PendingPublish {
     int sendTo(NodeId target, long nowNanos) {
         sentTo = target;
         sentNanos = nowNanos;
+        attemptsOpen++;
         return ++attempt;
+    }
+
+    void attemptEnded() {
+        if (--attemptsOpen == 0) {
+            afterAttempts.run();
+        }
+    }
+
+    /** Runs an action once no attempt is open. Returns whether it has run already. */
+    boolean afterAttempts(Runnable action) {
+        if (attemptsOpen == 0) {
+            action.run();
+        } else {
+            afterAttempts = action;
+        }
+        return attemptsOpen == 0;
+    }
+
+    boolean isLate(long nowNanos) {
+        return deadlineNanos - nowNanos <= 0;
     }
 
     /** Back to waiting. */

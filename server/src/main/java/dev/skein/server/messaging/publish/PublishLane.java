@@ -172,6 +172,7 @@ final class PublishLane {
     }
 
     private void done(PendingPublish each, int attempt, NodeId target, PublishOutcome outcome) {
+        each.attemptEnded();
         if (each.answered()) {
             return;
         }
@@ -285,7 +286,7 @@ final class PublishLane {
         List<PendingPublish> late = new ArrayList<>();
         long due = now + FAR_NANOS;
         for (PendingPublish each : pending) {
-            if (each.deadlineNanos - now <= 0) {
+            if (each.isLate(now)) {
                 late.add(each);
             } else if (each.deadlineNanos - due < 0) {
                 due = each.deadlineNanos;
@@ -295,7 +296,7 @@ final class PublishLane {
         late.forEach(each -> answer(each, new Refused(lateError(each))));
     }
 
-    private static Error lateError(PendingPublish each) {
+    static Error lateError(PendingPublish each) {
         String text =
                 Checks.text("timeout_ms", each.publish.timeoutMillis(), "a response from the shard's leader in time");
         return Errors.of(each.mayTakeEffect() ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_DEADLINE, text);

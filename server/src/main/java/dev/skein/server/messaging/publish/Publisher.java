@@ -13,14 +13,17 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.Turns;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -28,14 +31,20 @@ import java.util.random.RandomGenerator;
 public final class Publisher {
 
     private static final long TICK_MILLIS = 50;
+    /** The longest that a publish keeps its turn after its timeout or its session's end. Its leader may be gone. */
+    private static final long ABANDONED_TURN_MILLIS = 1_000;
+
+    private record Charge(PendingPublish pending, long share, Turns<PublishShares.Lane>.Turn turn) {}
 
     private final Parts parts;
     private final Loop loop;
 
     // Keyed by existing shards; idle lanes go with the tick.
     private final Map<ShardId, PublishLane> lanes = new HashMap<>();
-    /** The unanswered publishes of users, with what ends their charge. */
-    private final IdentityHashMap<CheckedPublish, Runnable> charged = new IdentityHashMap<>(0);
+    /** The unanswered publishes of users, with their shares. */
+    private final IdentityHashMap<CheckedPublish, Charge> charged = new IdentityHashMap<>(0);
+    /** Those of them that are in no lane yet. */
+    private final Set<PendingPublish> awaitingTurn = new LinkedHashSet<>(0);
 
     private final Sender sender = new Sender();
 
@@ -115,7 +124,8 @@ public final class Publisher {
         bytesInFlight = 0;
         lanes.values().forEach(PublishLane::abandon);
         lanes.clear();
-        charged.values().forEach(Runnable::run);
+        charged.values().forEach(charge -> release(charge, true));
+        awaitingTurn.clear();
         charged.clear();
         sender.leave();
     }
@@ -151,18 +161,40 @@ public final class Publisher {
             return;
         }
         var turn = parts.shares.turn(share, publish, loop);
-        Runnable release = () -> {
-            parts.shares.release(share, publish);
-            turn.end();
-        };
-        charged.put(publish, release);
         PendingPublish pending = accept(publish, outcome -> {
-            charged.remove(publish);
-            release.run();
+            boolean unknown = outcome instanceof PublishOutcome.Refused refused
+                    && refused.error().getReason() == Reason.REASON_OUTCOME_UNKNOWN;
+            release(Objects.requireNonNull(charged.remove(publish)), unknown);
             parts.limits.answered(publish, share, outcome);
             reply.accept(outcome);
         });
-        turn.begin(() -> submit(publish.shard(), pending));
+        charged.put(publish, new Charge(pending, share, turn));
+        awaitingTurn.add(pending);
+        startTicking();
+        turn.begin(() -> {
+            if (pending.isLate(parts.time.nanoTime())) {
+                expire(pending);
+            } else {
+                awaitingTurn.remove(pending);
+                submit(publish.shard(), pending);
+            }
+        });
+    }
+
+    /** What may still be in the shard's queue keeps its turn. Otherwise short timeouts or sessions would fill that queue. */
+    private void release(Charge charge, boolean mayBeQueued) {
+        parts.shares.release(charge.share, charge.pending.publish);
+        if (!mayBeQueued) {
+            charge.turn.end();
+        } else if (!charge.pending.afterAttempts(charge.turn::end)) {
+            loop.schedule(ABANDONED_TURN_MILLIS, charge.turn::end);
+        }
+    }
+
+    private void expire(PendingPublish waiting) {
+        if (awaitingTurn.remove(waiting)) {
+            waiting.answer(new PublishOutcome.Refused(PublishLane.lateError(waiting)));
+        }
     }
 
     private PendingPublish accept(CheckedPublish publish, Consumer<PublishOutcome> reply) {
@@ -201,7 +233,9 @@ public final class Publisher {
         }
         List.copyOf(lanes.values()).forEach(PublishLane::tick);
         lanes.values().removeIf(PublishLane::isIdle);
-        if (!lanes.isEmpty()) {
+        long now = parts.time.nanoTime();
+        awaitingTurn.stream().filter(each -> each.isLate(now)).toList().forEach(this::expire);
+        if (!lanes.isEmpty() || !awaitingTurn.isEmpty()) {
             startTicking();
         }
     }

@@ -94,7 +94,8 @@ public final class WriteLimits {
         }
         if (perSecond != 0) {
             Buckets buckets = bucketsOf(namespace, writer.share(), perSecond);
-            long waitNanos = take(publish.section().ephemeral() ? buckets.ephemeral : buckets.writes, messages);
+            long waitNanos =
+                    take(publish.section().ephemeral() ? buckets.ephemeral : buckets.writes, messages, perSecond);
             if (waitNanos > 0) {
                 return onlyRetry(publish, buckets, exceeded("writes", namespace, perSecond, waitNanos));
             }
@@ -112,7 +113,7 @@ public final class WriteLimits {
                 && refused.error().getReason() == Reason.REASON_SLOW_MODE) {
             String namespace = publish.shard().namespace();
             int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
-            var unused = take(bucketsOf(namespace, share, perSecond).retryChecks, 1);
+            var unused = take(bucketsOf(namespace, share, perSecond).retryChecks, 1, RETRY_CHECKS_PER_SECOND);
         }
     }
 
@@ -125,14 +126,14 @@ public final class WriteLimits {
     }
 
     private Decision onlyRetry(CheckedPublish publish, Buckets buckets, Error refusal) {
-        boolean checks = publish.repeatable() && take(buckets.retryChecks, 1) == 0;
+        boolean checks = publish.repeatable() && take(buckets.retryChecks, 1, RETRY_CHECKS_PER_SECOND) == 0;
         return new Decision(checks ? publish.with(PublishSection.newBuilder().setOnlyRetry(true)) : null, refusal);
     }
 
-    /** Returns how long to wait if the bucket is empty, and otherwise 0. */
-    private long take(RateBucket bucket, int units) {
+    /** Returns how long to wait if the bucket lacks the units, and otherwise 0. */
+    private long take(RateBucket bucket, int units, int perSecond) {
         long now = time.nanoTime();
-        long waitNanos = bucket.waitNanos(now);
+        long waitNanos = bucket.waitNanos(now - TimeUnit.SECONDS.toNanos(units - 1L) / perSecond);
         if (waitNanos == 0) {
             bucket.charge(units, now);
         }
