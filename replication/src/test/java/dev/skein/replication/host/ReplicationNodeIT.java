@@ -76,6 +76,21 @@ class ReplicationNodeIT {
     }
 
     @Test
+    void aTransferToTheLeaderItselfSucceeds() throws Exception {
+        try (TestCluster cluster = threeRegions().startAll()) {
+            cluster.createNamespace(spec(1));
+            for (int i = 1; i <= 100; i++) {
+                serialOf(cluster, i, "message " + i);
+            }
+
+            eventually("transferred", () -> cluster.leader(SHARD)
+                    .transferLeadership(cluster.id(cluster.leaderNode(SHARD)))
+                    .handle((done, failure) -> failure == null)
+                    .join());
+        }
+    }
+
+    @Test
     void everythingAcknowledgedIsThereAfterTheWholeClusterStopped() throws Exception {
         try (TestCluster cluster = threeRegions().snapshotEvery(20).startAll()) {
             cluster.createNamespace(spec(1));

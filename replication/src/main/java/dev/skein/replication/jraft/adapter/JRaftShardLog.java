@@ -277,6 +277,9 @@ public final class JRaftShardLog implements ShardLog {
             return CompletableFuture.failedFuture(new ReplicationException(
                     Reason.REASON_NOT_FOUND, "node: " + to + " (expected: a voter of " + group + ")"));
         }
+        if (target.get().equals(self) && adapter.leadingTerm() != 0) {
+            return CompletableFuture.completedFuture(null);
+        }
         long nextIndex = options().nextIndexOf(target.get());
         if (nextIndex + TRANSFER_LAG_MAX < sight.lastIndex()) {
             return CompletableFuture.failedFuture(new ReplicationException(
