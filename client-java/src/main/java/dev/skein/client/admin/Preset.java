@@ -1,6 +1,7 @@
 package dev.skein.client.admin;
 
-import dev.skein.client.internal.RoomValues;
+import dev.skein.wire.Presets;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,12 +16,20 @@ public enum Preset {
 
     /** The room options of a new namespace. */
     public RoomOptions rooms() {
-        return RoomValues.rooms(this);
+        var rooms = spec().getRooms();
+        return RoomOptions.none()
+                .withUserConnectionsMax(rooms.getUserConnectionsMax())
+                .withUserWritesPerSecond(rooms.getUserWritesPerSecond())
+                .withSlowMode(Duration.ofMillis(rooms.getSlowModeMs()))
+                .withMarkerInterval(Duration.ofMillis(rooms.getMarkerIntervalMs()))
+                .withCompactAfter(Duration.ofMillis(rooms.getCompactAfterMs()))
+                .withEphemeralInMemory(rooms.getEphemeralInMemory())
+                .withNormalizeReactions(rooms.getNormalizeReactions());
     }
 
     /** The size of the largest message. */
     public long messageBytesMax() {
-        return RoomValues.messageBytesMax(this);
+        return spec().getMessageBytesMax();
     }
 
     /** For an existing namespace. Users could not withdraw reactions in other spellings, so those stay as they are. */
@@ -36,5 +45,12 @@ public enum Preset {
                 all.compactAfter(),
                 all.ephemeralInMemory(),
                 Optional.empty());
+    }
+
+    private dev.skein.proto.admin.v1.NamespaceSpec spec() {
+        return switch (this) {
+            case CHAT -> Presets.CHAT;
+            case LIVE -> Presets.LIVE;
+        };
     }
 }

@@ -30,6 +30,7 @@ class NamespaceBuildersTest {
                 .regions(List.of("eu"))
                 .autoHome(true)
                 .changes(true)
+                .rooms(Preset.CHAT.rooms())
                 .build();
 
         assertAllDiffer(NamespaceSpec.named("other"), spec);
@@ -53,6 +54,7 @@ class NamespaceBuildersTest {
                 .retentionChange(RetentionChange.none().withLatestPerKey(true))
                 .presenceChange(PresenceChange.none().withMembersMax(3))
                 .enableChanges()
+                .rooms(Preset.CHAT.rooms())
                 .build();
 
         assertAllDiffer(NamespaceChange.of("other"), change);

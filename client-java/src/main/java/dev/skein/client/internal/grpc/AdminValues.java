@@ -14,7 +14,6 @@ import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RetentionChange;
 import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.admin.SurvivalGoal;
-import dev.skein.client.internal.RoomValues;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.CatchUpStatus;

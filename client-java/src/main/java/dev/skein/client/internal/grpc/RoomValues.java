@@ -1,10 +1,7 @@
-package dev.skein.client.internal;
+package dev.skein.client.internal.grpc;
 
 import com.google.common.collect.Maps;
-import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.RoomOptions;
-import dev.skein.proto.admin.v1.NamespaceSpec;
-import dev.skein.wire.Presets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -12,20 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Translates room options and presets between the API and the wire. */
-public final class RoomValues {
+/** Translates room options between the API and the wire. */
+final class RoomValues {
 
     private RoomValues() {}
 
-    public static RoomOptions rooms(Preset preset) {
-        return rooms(spec(preset).getRooms());
-    }
-
-    public static long messageBytesMax(Preset preset) {
-        return spec(preset).getMessageBytesMax();
-    }
-
-    public static dev.skein.proto.admin.v1.RoomOptions rooms(RoomOptions rooms) {
+    static dev.skein.proto.admin.v1.RoomOptions rooms(RoomOptions rooms) {
         var wire = dev.skein.proto.admin.v1.RoomOptions.newBuilder()
                 .putAllSlowModeMsByChannel(
                         new TreeMap<>(Maps.transformValues(rooms.slowModeByChannel(), Duration::toMillis)))
@@ -40,7 +29,7 @@ public final class RoomValues {
         return wire.build();
     }
 
-    public static RoomOptions rooms(dev.skein.proto.admin.v1.RoomOptions wire) {
+    static RoomOptions rooms(dev.skein.proto.admin.v1.RoomOptions wire) {
         return new RoomOptions(
                 wire.hasUserConnectionsMax() ? OptionalInt.of(wire.getUserConnectionsMax()) : OptionalInt.empty(),
                 wire.hasUserWritesPerSecond() ? OptionalInt.of(wire.getUserWritesPerSecond()) : OptionalInt.empty(),
@@ -55,12 +44,5 @@ public final class RoomValues {
 
     private static <T> Optional<T> ifSet(boolean set, T value) {
         return set ? Optional.of(value) : Optional.empty();
-    }
-
-    private static NamespaceSpec spec(Preset preset) {
-        return switch (preset) {
-            case CHAT -> Presets.CHAT;
-            case LIVE -> Presets.LIVE;
-        };
     }
 }

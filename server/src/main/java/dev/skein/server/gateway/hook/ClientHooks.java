@@ -6,7 +6,6 @@ import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.edge.v1.HookRequest;
-import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.HookConfig;
 import dev.skein.server.config.HookConfig.Event;
@@ -33,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * after {@link #close}.
  */
 public final class ClientHooks {
-
-    static final HookOutcome NOT_ASKED = new HookOutcome.Approved(HookResult.getDefaultInstance(), false);
 
     private final Hooks hooks;
     private final Loop loop;
@@ -162,7 +159,7 @@ public final class ClientHooks {
             // A marker must not overtake the publishes that wait for their hook.
             String first = channels.get(0);
             Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, first));
-            inTurn(hook, first, () -> then.accept(NOT_ASKED));
+            inTurn(hook, first, () -> then.accept(ReadApproval.NOT_ASKED));
         }
     }
 
@@ -247,7 +244,7 @@ public final class ClientHooks {
 
     private CompletableFuture<HookOutcome> send(Call call) {
         if (call.onlyWaits) {
-            return CompletableFuture.completedFuture(NOT_ASKED);
+            return CompletableFuture.completedFuture(ReadApproval.NOT_ASKED);
         }
         HookConfig.Format format = call.hook.config().format();
         HookRequest.Builder request = call.request;

@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.hook;
 
 import dev.skein.core.TimeSource;
+import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
 import java.util.ArrayDeque;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Unread counts and read markers reuse {@link RecentApprovals}. A read of content always asks.
  */
 final class ReadApproval {
+
+    static final HookOutcome NOT_ASKED = new HookOutcome.Approved(HookResult.getDefaultInstance(), false);
 
     private final BiConsumer<String, Consumer<HookOutcome>> ask;
     private final RecentApprovals recent;
@@ -83,7 +86,7 @@ final class ReadApproval {
             }
             askMore();
             if (inFlight == 0) {
-                decide(refusal == null ? outcome : ClientHooks.NOT_ASKED);
+                decide(refusal == null ? outcome : NOT_ASKED);
             }
         }
     }

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Position;
+import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.TailBatch;
@@ -341,10 +343,17 @@ class TailRingTest {
     }
 
     private static TailMessage ephemeral(long after, long timeMillis, String text) {
-        return new TailMessage(after, timeMillis, true, ByteString.copyFromUtf8(text));
+        return new TailMessage(
+                after,
+                timeMillis,
+                true,
+                StoredMessage.newBuilder()
+                        .setBody(MessageBody.newBuilder().setPayload(ByteString.copyFromUtf8(text)))
+                        .build()
+                        .toByteString());
     }
 
     private static TailMessage ephemeral(long after) {
-        return new TailMessage(after, 0, true, ByteString.copyFrom(new byte[1]));
+        return ephemeral(after, 0, "");
     }
 }
