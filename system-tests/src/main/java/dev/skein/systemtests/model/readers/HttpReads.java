@@ -19,8 +19,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads one channel over each HTTP route of a node's gateway. */
-record HttpReads(Node node, String token, String channel, ChannelExtent extent) {
+/**
+ * Reads one channel over each HTTP route of a node's gateway.
+ *
+ * @param lastAssigned where live reads end. The extent may end at the floor of forgotten channels, which a node that
+ *     follows the channel already reports only with the next message
+ */
+record HttpReads(Node node, String token, String channel, ChannelExtent extent, long lastAssigned) {
 
     static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -34,7 +39,7 @@ record HttpReads(Node node, String token, String channel, ChannelExtent extent) 
                 await(HTTP.sendAsync(feed("/events", 0).build(), HttpResponse.BodyHandlers.ofLines()));
         try (Stream<String> body = response.body()) {
             Iterator<String> lines = body.iterator();
-            while (transcript.position() < extent.lastSerial()) {
+            while (transcript.position() < lastAssigned) {
                 Map<String, String> event = nextEvent(lines);
                 String data = event.getOrDefault("data", "");
                 switch (event.getOrDefault("event", event.containsKey("data") ? "message" : "none")) {
@@ -62,7 +67,7 @@ record HttpReads(Node node, String token, String channel, ChannelExtent extent) 
 
     List<Seen> poll() throws IOException {
         Transcript transcript = new Transcript(channel, 0);
-        while (transcript.position() < extent.lastSerial()) {
+        while (transcript.position() < lastAssigned) {
             JsonNode response = send(feed("/poll", transcript.position()));
             if (response.has("gap")) {
                 gap(transcript, response.path("gap"));

@@ -75,7 +75,12 @@ public final class Readers implements AutoCloseable {
                 model.channel(channel).lastSerial());
         List<Seen> expected = Seen.all(model.readable(channel));
         long through = expected.stream().mapToLong(Seen::serial).max().orElse(0);
-        HttpReads http = new HttpReads(node, nodes.token("reader"), channel, extent);
+        HttpReads http = new HttpReads(
+                node,
+                nodes.token("reader"),
+                channel,
+                extent,
+                model.channel(channel).lastSerial());
         compareLive(
                 "subscription" + where,
                 () -> GrpcReads.subscription(node, channel, new Position(extent.epoch(), 0)),

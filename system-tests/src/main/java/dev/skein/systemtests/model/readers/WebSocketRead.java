@@ -41,7 +41,7 @@ final class WebSocketRead implements WebSocket.Listener {
         WebSocket socket = open();
         try {
             call(socket, "connect", Map.of("token", target.token()));
-            while (offset < target.extent().lastSerial()) {
+            while (offset < target.lastAssigned()) {
                 long before = offset;
                 recover(socket, through);
                 offset = Math.max(offset, before + 1);
