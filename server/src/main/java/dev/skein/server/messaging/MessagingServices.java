@@ -114,8 +114,8 @@ public final class MessagingServices implements AutoCloseable {
                 new PublishShares(unanswered),
                 new EphemeralRelay(parts.replication, calls, readers, loops.of(1), parts.time));
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
-        ChannelReads reads = new ChannelReads(sources, calls, loops);
-        folded = new FoldedReads(shards, calls, readers, loops);
+        ChannelReads reads = new ChannelReads(sources, calls, loops, parts.time());
+        folded = new FoldedReads(shards, calls, readers, loops, parts.time());
         viewerTotals = new ViewerTotals(parts.time);
         fanout = new Fanout(
                 parts.self.clusterId(),

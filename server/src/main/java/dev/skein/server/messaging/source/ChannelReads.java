@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.source;
 
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
@@ -34,12 +35,12 @@ public final class ChannelReads {
 
     private record Page(ShardId shard, ChannelQuery query, boolean linearizable) {}
 
-    public ChannelReads(Sources sources, PeerCalls peers, Loops loops) {
+    public ChannelReads(Sources sources, PeerCalls peers, Loops loops, TimeSource time) {
         this.sources = sources;
         this.peers = peers;
-        heads = SharedReads.ofEqualResults(loops, (head, all) -> onBehalfOf(all)
+        heads = SharedReads.ofEqualResults(loops, time, (head, all) -> onBehalfOf(all)
                 .start(head.shard, source -> source.head(head.channel, head.linearizable)));
-        pages = SharedReads.ofEqualResults(loops, (page, all) -> onBehalfOf(all)
+        pages = SharedReads.ofEqualResults(loops, time, (page, all) -> onBehalfOf(all)
                 .start(page.shard, source -> source.read(page.query, page.linearizable)));
     }
 

@@ -7,6 +7,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.CountUnreadRequest;
 import dev.skein.proto.client.v1.CountUnreadResponse;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
@@ -63,11 +64,12 @@ public final class FoldedReads {
     /** A request without the parts that differ from caller to caller. */
     private record Page(ShardId shard, ReadFoldedRequest request) {}
 
-    public FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers, Loops loops) {
+    public FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers, Loops loops, TimeSource time) {
         this.shards = shards;
         this.peers = peers;
         this.readers = readers;
-        pages = new SharedReads<>(loops, (page, viewers, all) -> onBehalfOf(all).readForAll(page, viewers));
+        pages = new SharedReads<>(
+                loops, time, (page, viewers, all) -> onBehalfOf(all).readForAll(page, viewers));
     }
 
     private FoldedReads(FoldedReads ofNode, Requester client) {

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.source;
 
+import dev.skein.core.TimeSource;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
@@ -7,9 +8,12 @@ import io.grpc.Context;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class SharedReads<K, A, R> {
 
     /** The longest wait for a read to start, also behind one that hangs. */
-    static final long GATHER_MILLIS = 50;
+    static final long GATHER_MILLIS = 100;
 
     /** Bounds the size of a request, and the time for which it occupies a reader. */
     static final int CALLERS_MAX = 256;
 
-    /** After a read for so many users, more are likely to come, so the next read waits for them. */
-    private static final int CROWD_MIN = 4;
+    /**
+     * So many users are a crowd, if they share one read or begin one each within {@link #GATHER_MILLIS}. More are
+     * likely to come, so the next read waits for them.
+     */
+    static final int CROWD_MIN = 12;
 
     /** Reads once for a group of callers. */
     interface Source<K, A, R> {
@@ -42,20 +49,28 @@ final class SharedReads<K, A, R> {
     private record Call<A, R>(A argument, Requester requester, Loop loop, CompletableFuture<R> result) {}
 
     private final Loops loops;
+    private final TimeSource time;
     private final Source<K, A, R> source;
 
     /** The next group of each key that is being read, or has just had a crowd. Guarded by the monitor. */
     private final Map<K, Group> gathering = new HashMap<>();
 
-    SharedReads(Loops loops, Source<K, A, R> source) {
+    /** The users who have begun a read of each key in this period. Guarded by the monitor. */
+    private Map<K, Set<Long>> beginners = new HashMap<>();
+
+    private long periodStartNanos;
+
+    SharedReads(Loops loops, TimeSource time, Source<K, A, R> source) {
+        this.time = time;
+        periodStartNanos = time.nanoTime();
         this.loops = loops;
         this.source = source;
     }
 
     /** For reads whose result is the same for every caller. */
     static <K, R> SharedReads<K, K, R> ofEqualResults(
-            Loops loops, BiFunction<K, Requester, CompletableFuture<R>> read) {
-        return new SharedReads<>(loops, (key, all, requester) -> read.apply(key, requester)
+            Loops loops, TimeSource time, BiFunction<K, Requester, CompletableFuture<R>> read) {
+        return new SharedReads<>(loops, time, (key, all, requester) -> read.apply(key, requester)
                 .thenApply(result -> Collections.nCopies(all.size(), result)));
     }
 
@@ -81,6 +96,18 @@ final class SharedReads<K, A, R> {
 
     synchronized int keys() {
         return gathering.size();
+    }
+
+    /** Returns how many users have begun a read of the key in this period. */
+    private synchronized int countBeginner(K key, long share) {
+        long now = time.nanoTime();
+        if (now - periodStartNanos > TimeUnit.MILLISECONDS.toNanos(GATHER_MILLIS)) {
+            periodStartNanos = now;
+            beginners = new HashMap<>();
+        }
+        Set<Long> users = beginners.computeIfAbsent(key, absent -> new HashSet<>(2));
+        users.add(share);
+        return users.size();
     }
 
     /** The callers of one read. The monitor guards it until it is sealed. */
@@ -126,17 +153,19 @@ final class SharedReads<K, A, R> {
                     .mapToLong(call -> call.requester.share())
                     .distinct()
                     .count();
+            long first = calls.get(0).requester.share();
+            boolean crowd = Math.max(users, countBeginner(key, first)) >= CROWD_MIN;
             // A group of several users takes its own turns, so that no member's backlog delays the others.
-            long share = users == 1 ? calls.get(0).requester.share() : key.hashCode() | 1;
+            long share = users == 1 ? first : key.hashCode() | 1;
             Requester all = new Requester(share, lifetime());
             var unused = CompletableFuture.completedFuture(
                             calls.stream().map(Call::argument).toList())
                     .thenCompose(arguments -> source.read(key, arguments, all))
                     .whenComplete((results, failure) -> {
-                        if (users < CROWD_MIN) {
-                            next.start();
-                        } else {
+                        if (crowd) {
                             next.startLater();
+                        } else {
+                            next.start();
                         }
                         respond(results, failure);
                     });

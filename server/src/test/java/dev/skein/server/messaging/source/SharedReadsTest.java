@@ -20,7 +20,7 @@ class SharedReadsTest {
     private final ManualLoop loop = new ManualLoop();
     private final List<Read> reads = new ArrayList<>();
     private final SharedReads<String, Integer, String> shared =
-            new SharedReads<>(new Loops(loop), (key, users, requester) -> {
+            new SharedReads<>(new Loops(loop), loop, (key, users, requester) -> {
                 Read read = new Read(users, requester, new CompletableFuture<>());
                 reads.add(read);
                 return read.result;
@@ -65,8 +65,35 @@ class SharedReadsTest {
         }
 
         assertTrue(calls.stream().allMatch(CompletableFuture::isDone));
-        assertTrue(reads.size() <= 25, reads.size() + " reads");
+        int fullGroups = 5_000 / SharedReads.CALLERS_MAX + 1;
+        assertTrue(reads.size() <= SharedReads.CROWD_MIN + fullGroups, reads.size() + " reads");
         assertEquals(0, shared.keys());
+    }
+
+    @Test
+    void aCrowdIsAlsoNoticedIfEachReadEndsBeforeTheNextUserAsks() {
+        List<CompletableFuture<String>> calls = new ArrayList<>();
+        for (int millis = 0, finished = 0; millis < 5_200; millis++) {
+            if (millis < 5_000) {
+                calls.add(call(calls.size() + 1));
+            }
+            while (finished < reads.size()) {
+                finish(finished++);
+            }
+            loop.advance(1);
+        }
+
+        assertTrue(calls.stream().allMatch(CompletableFuture::isDone));
+        assertTrue(reads.size() <= SharedReads.CROWD_MIN + 51, reads.size() + " reads");
+    }
+
+    @Test
+    void oneUserInALoopMakesNobodyWait() {
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<String> call = call(i % 50 == 49 ? i : 1);
+            finish(i);
+            assertTrue(call.isDone());
+        }
     }
 
     @Test
