@@ -82,7 +82,9 @@ public final class ChangeApplier implements RemovalListener {
             channels.label(head, firstSerial + i, label);
             Located message = new Located(firstSerial + i, label, progress.index, progress.logTime, slice, i);
             dropReplaced(head, message, body.getChange());
-            index.add(head, message, TailMessage.expiry(progress.logTime, body.getTtlMs()));
+            // The check has let a user's reaction pass only if it has an effect.
+            boolean toggles = section.messages() == 1 && !ChangeKinds.clearsReaction(body.getChange());
+            index.add(head, message, TailMessage.expiry(progress.logTime, body.getTtlMs()), toggles);
             Original target = label.kind() == ChangeKind.CHANGE_KIND_DELETE
                     ? new ChangeRows(writes, head).original(label.target())
                     : null;

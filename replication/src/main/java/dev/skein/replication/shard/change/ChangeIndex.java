@@ -47,11 +47,15 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
 
     /** Adds a part of a run, if it has labels. */
     public void add(ChannelHead head, Run run, long first, long last) {
-        Located.of(run, first, last).forEach(message -> add(head, message, run.expiresMillis(message.serial())));
+        Located.of(run, first, last).forEach(message -> add(head, message, run.expiresMillis(message.serial()), false));
     }
 
-    /** Adds a channel's next readable message. */
-    void add(ChannelHead head, Located message, long expiresMillis) {
+    /**
+     * Adds a channel's next readable message.
+     *
+     * @param toggles whether it is known to reverse its user's last change of the reaction, which saves a seek
+     */
+    void add(ChannelHead head, Located message, long expiresMillis, boolean toggles) {
         ChangeRows rows = new ChangeRows(writes, head);
         Label label = message.label();
         if (!label.isChange()) {
@@ -66,7 +70,7 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
             return;
         }
         if (isFolded(label)) {
-            fold(rows, message);
+            fold(rows, message, toggles);
         }
         if (compacts() && Compaction.becomesObsolete(label)) {
             GoneQueue.addObsolete(writes, GoneQueue.of(head, message.serial(), progress.logTime));
@@ -84,7 +88,7 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         return progress.policy.getCompactAfterMs() != 0 && progress.hasLevel(FeatureLevel.CROWDS);
     }
 
-    private void fold(ChangeRows rows, Located change) {
+    private void fold(ChangeRows rows, Located change, boolean toggles) {
         Label label = change.label();
         Original target = rows.original(label.target());
         if (target == null) {
@@ -99,7 +103,8 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         if (ChangeKinds.isRevision(label.kind())) {
             target.revise(change);
         } else {
-            target.react(label.reaction(), rows.reaction(label) != null, label.kind() == ChangeKind.CHANGE_KIND_REACT);
+            boolean after = label.kind() == ChangeKind.CHANGE_KIND_REACT;
+            target.react(label.reaction(), toggles ? !after : rows.reaction(label) != null, after);
         }
         target.lastChange = change.serial();
         save(rows, target);
