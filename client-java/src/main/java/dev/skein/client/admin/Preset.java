@@ -2,7 +2,6 @@ package dev.skein.client.admin;
 
 import dev.skein.wire.Presets;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Safe options for a kind of product: changes, JSON payloads, a message size, and all {@link RoomOptions}. A preset
@@ -34,17 +33,7 @@ public enum Preset {
 
     /** For an existing namespace. Users could not withdraw reactions in other spellings, so those stay as they are. */
     public RoomOptions roomsToAdopt() {
-        RoomOptions all = rooms();
-        return new RoomOptions(
-                all.userConnectionsMax(),
-                all.userWritesPerSecond(),
-                all.slowMode(),
-                all.slowModeByChannel(),
-                all.slowModeResets(),
-                all.markerInterval(),
-                all.compactAfter(),
-                all.ephemeralInMemory(),
-                Optional.empty());
+        return rooms().withSpellingsUnchanged();
     }
 
     private dev.skein.proto.admin.v1.NamespaceSpec spec() {

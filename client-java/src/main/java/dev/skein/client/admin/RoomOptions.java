@@ -1,13 +1,13 @@
 package dev.skein.client.admin;
 
-import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A namespace's limits for users, and how its rooms keep their state. Zero and false mean off. What is empty is off in
@@ -55,129 +55,95 @@ public record RoomOptions(
 
     /** With this limit of a user's connections. */
     public RoomOptions withUserConnectionsMax(int value) {
-        return new RoomOptions(
-                OptionalInt.of(value),
-                userWritesPerSecond,
-                slowMode,
-                slowModeByChannel,
-                slowModeResets,
-                markerInterval,
-                compactAfter,
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> copy.userConnectionsMax = OptionalInt.of(value));
     }
 
     /** With this limit of a user's writes. Five seconds' worth may come at once. */
     public RoomOptions withUserWritesPerSecond(int value) {
-        return new RoomOptions(
-                userConnectionsMax,
-                OptionalInt.of(value),
-                slowMode,
-                slowModeByChannel,
-                slowModeResets,
-                markerInterval,
-                compactAfter,
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> copy.userWritesPerSecond = OptionalInt.of(value));
     }
 
     /** With this slow mode for all channels. */
     public RoomOptions withSlowMode(Duration value) {
-        return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                Optional.of(value),
-                slowModeByChannel,
-                slowModeResets,
-                markerInterval,
-                compactAfter,
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> copy.slowMode = Optional.of(value));
     }
 
     /** With this slow mode for one channel, named without the namespace. */
     public RoomOptions withSlowMode(String name, Duration value) {
-        Map<String, Duration> byChannel = new HashMap<>(slowModeByChannel);
-        byChannel.put(name, value);
-        return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                slowMode,
-                byChannel,
-                Sets.difference(slowModeResets, Set.of(name)),
-                markerInterval,
-                compactAfter,
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> {
+            copy.slowModeByChannel.put(name, value);
+            copy.slowModeResets.remove(name);
+        });
     }
 
     /** For a change: returns one channel to the slow mode of the namespace. */
     public RoomOptions withSlowModeReset(String name) {
-        return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                slowMode,
-                Maps.filterKeys(slowModeByChannel, other -> !other.equals(name)),
-                Sets.union(slowModeResets, Set.of(name)),
-                markerInterval,
-                compactAfter,
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> {
+            copy.slowModeByChannel.remove(name);
+            copy.slowModeResets.add(name);
+        });
     }
 
     /** With this interval between read markers. */
     public RoomOptions withMarkerInterval(Duration value) {
-        return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                slowMode,
-                slowModeByChannel,
-                slowModeResets,
-                Optional.of(value),
-                compactAfter,
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> copy.markerInterval = Optional.of(value));
     }
 
     /** With compaction after this time. */
     public RoomOptions withCompactAfter(Duration value) {
-        return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                slowMode,
-                slowModeByChannel,
-                slowModeResets,
-                markerInterval,
-                Optional.of(value),
-                ephemeralInMemory,
-                normalizeReactions);
+        return with(copy -> copy.compactAfter = Optional.of(value));
     }
 
     /** With ephemeral messages that bypass the log, or not. */
     public RoomOptions withEphemeralInMemory(boolean value) {
-        return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                slowMode,
-                slowModeByChannel,
-                slowModeResets,
-                markerInterval,
-                compactAfter,
-                Optional.of(value),
-                normalizeReactions);
+        return with(copy -> copy.ephemeralInMemory = Optional.of(value));
     }
 
     /** With normalised reactions, or not. */
     public RoomOptions withNormalizeReactions(boolean value) {
+        return with(copy -> copy.normalizeReactions = Optional.of(value));
+    }
+
+    RoomOptions withSpellingsUnchanged() {
+        return with(copy -> copy.normalizeReactions = Optional.empty());
+    }
+
+    private RoomOptions with(Consumer<Copy> change) {
+        Copy copy = new Copy(this);
+        change.accept(copy);
         return new RoomOptions(
-                userConnectionsMax,
-                userWritesPerSecond,
-                slowMode,
-                slowModeByChannel,
-                slowModeResets,
-                markerInterval,
-                compactAfter,
-                ephemeralInMemory,
-                Optional.of(value));
+                copy.userConnectionsMax,
+                copy.userWritesPerSecond,
+                copy.slowMode,
+                copy.slowModeByChannel,
+                copy.slowModeResets,
+                copy.markerInterval,
+                copy.compactAfter,
+                copy.ephemeralInMemory,
+                copy.normalizeReactions);
+    }
+
+    private static final class Copy {
+        OptionalInt userConnectionsMax;
+        OptionalInt userWritesPerSecond;
+        Optional<Duration> slowMode;
+        final Map<String, Duration> slowModeByChannel;
+        final Set<String> slowModeResets;
+        Optional<Duration> markerInterval;
+        Optional<Duration> compactAfter;
+        Optional<Boolean> ephemeralInMemory;
+        Optional<Boolean> normalizeReactions;
+
+        Copy(RoomOptions of) {
+            userConnectionsMax = of.userConnectionsMax;
+            userWritesPerSecond = of.userWritesPerSecond;
+            slowMode = of.slowMode;
+            slowModeByChannel = new HashMap<>(of.slowModeByChannel);
+            slowModeResets = new HashSet<>(of.slowModeResets);
+            markerInterval = of.markerInterval;
+            compactAfter = of.compactAfter;
+            ephemeralInMemory = of.ephemeralInMemory;
+            normalizeReactions = of.normalizeReactions;
+        }
     }
 }
