@@ -61,6 +61,13 @@ class BenchSystemTest {
     }
 
     @Test
+    void manyUsersReactInOneRoom() throws IOException {
+        JsonNode row = runOnce("reactions", "--seconds=2", "--subscribers=20");
+
+        assertTrue(row.get("msgsPerSec").asDouble() > 0, row::toString);
+    }
+
+    @Test
     void everySocketOfABroadcastGetsEveryMessage() throws IOException {
         JsonNode row = runOnce("broadcast", "--seconds=1", "--subscribers=20");
 

@@ -19,6 +19,8 @@ public final class Audience implements AutoCloseable {
     /** Below a common limit of 20,000 descriptors. */
     public static final int SOCKETS_OF_PROCESS_MAX = 17_000;
 
+    private static final int OPENING_MAX = 5_000;
+
     private static final List<String> JVM_FLAGS =
             List.of("-Xms128m", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -56,9 +58,14 @@ public final class Audience implements AutoCloseable {
         return viewers;
     }
 
-    /** All connect and open their rooms. Does not wait for them. */
+    /** All connect. Does not wait for them. */
     public void arrive() throws IOException {
         tell(child -> "arrive " + firstOf(child) + " " + firstOf(child + 1));
+    }
+
+    /** All open their rooms, {@value #OPENING_MAX} viewers at once. Does not wait for them. */
+    public void watch() throws IOException {
+        tell(child -> "watch " + OPENING_MAX / children.size());
     }
 
     /** Within the period, each viewer reacts and marks its rooms as read. Some type, and some leave and come back. */

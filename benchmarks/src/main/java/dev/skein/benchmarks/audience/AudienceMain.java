@@ -36,6 +36,7 @@ public final class AudienceMain {
     private static AudienceReport run(Fleet fleet, String[] command) {
         switch (command[0]) {
             case "arrive" -> fleet.arrive(Integer.parseInt(command[1]), Integer.parseInt(command[2]));
+            case "watch" -> fleet.watch(Integer.parseInt(command[1]));
             case "act" -> fleet.act(Integer.parseInt(command[1]));
             case "forget" -> fleet.forgetGateway(command[1]);
             case "stop" -> fleet.stopTiming();

@@ -7,14 +7,16 @@ import dev.skein.benchmarks.sockets.JsonSocket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The viewers of one process. Owned by the dialer's event loop. */
 final class Fleet {
-    /** Viewers who are still opening their rooms. More would only wait in the gateways' queues, and time out there. */
+    /** Viewers who are still connecting. More would only wait in the gateways' queues, and time out there. */
     private static final int ARRIVING_MAX = 200;
 
     private static final int ARRIVAL_POLL_MILLIS = 10;
@@ -38,17 +40,32 @@ final class Fleet {
 
     /** Connects the viewers with these numbers, as fast as the gateways take them. */
     void arrive(int first, int end) {
-        arriving.removeIf(Viewer::isSettled);
-        int next = first;
-        for (; next < end && arriving.size() < ARRIVING_MAX; next++) {
-            Viewer viewer = new Viewer(this, next, plan.roomsOf(next));
-            viewers.add(viewer);
-            arriving.add(viewer);
-            viewer.dial();
+        for (int number = first; number < end; number++) {
+            viewers.add(new Viewer(this, number, plan.roomsOf(number)));
         }
-        int rest = next;
-        if (rest < end) {
-            later(() -> arrive(rest, end), ARRIVAL_POLL_MILLIS);
+        inWindow(ARRIVING_MAX, Viewer::dial);
+    }
+
+    /** The viewers open their rooms, so many viewers at once. */
+    void watch(int atOnce) {
+        inWindow(atOnce, Viewer::watch);
+    }
+
+    private void inWindow(int unsettledMax, Consumer<Viewer> step) {
+        aboutToAct += viewers.size();
+        continueWith(viewers.iterator(), unsettledMax, step);
+    }
+
+    private void continueWith(Iterator<Viewer> rest, int unsettledMax, Consumer<Viewer> step) {
+        arriving.removeIf(Viewer::isSettled);
+        while (rest.hasNext() && arriving.size() < unsettledMax) {
+            Viewer viewer = rest.next();
+            aboutToAct--;
+            arriving.add(viewer);
+            step.accept(viewer);
+        }
+        if (rest.hasNext()) {
+            later(() -> continueWith(rest, unsettledMax, step), ARRIVAL_POLL_MILLIS);
         }
     }
 
@@ -79,7 +96,7 @@ final class Fleet {
                     .add(new RoomState(room.transcript.digest(), room.viewers())));
         }
         return new AudienceReport(
-                viewers.stream().filter(Viewer::isSettled).count() - aboutToAct,
+                Math.max(0, viewers.stream().filter(Viewer::isSettled).count() - aboutToAct),
                 counts.bytes,
                 counts.repeats,
                 counts.jumps,

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.benchmarks.sockets.EdgeDialer;
 import dev.skein.benchmarks.sockets.JsonSocket;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** One user who repeats a call as fast as the gateway responds, on many connections, and ignores every refusal. */
@@ -31,7 +34,8 @@ public final class LoopingUser implements AutoCloseable {
     private final AudiencePlan plan;
     private final Call call;
     private final String channel;
-    private final String token;
+    private final int inFlight;
+    private final AtomicLong accepted = new AtomicLong();
 
     // Owned by the dialer's event loop.
     private final List<JsonSocket> sockets = new ArrayList<>();
@@ -40,17 +44,43 @@ public final class LoopingUser implements AutoCloseable {
 
     /** Starts at once, in the plan's first room. */
     public LoopingUser(AudiencePlan plan, Call call) {
+        this(plan, call, Collections.nCopies(CONNECTIONS, "looper"), inFlight(call));
+    }
+
+    /** The same with a connection for each of these users, and so many unanswered calls on each. */
+    public LoopingUser(AudiencePlan plan, Call call, List<String> users, int inFlight) {
         this.plan = plan;
         this.call = call;
+        this.inFlight = inFlight;
         channel = "\"channel\":\"" + plan.rooms().get(0) + "\"";
-        token = plan.tokens().of("looper");
-        for (int i = 0; i < CONNECTIONS; i++) {
-            dialer.later(() -> new Connection().dial(), 0);
+        for (String user : users) {
+            dialer.later(() -> new Connection(plan.tokens().of(user)).dial(), 0);
         }
     }
 
+    private static int inFlight(Call call) {
+        return switch (call) {
+            case MESSAGE, REACTION, MARKER, TYPING -> PUBLISHES_IN_FLIGHT;
+            case PAGE, HISTORY, UNREAD -> READS_IN_FLIGHT;
+            case SUBSCRIBE, CONNECT -> 1;
+        };
+    }
+
+    /** The calls that were answered without an error. */
+    public long accepted() {
+        return accepted.get();
+    }
+
     private final class Connection implements JsonSocket.Listener {
-        private final JsonSocket socket = new JsonSocket(token, this);
+        private final String token;
+        private final JsonSocket socket;
+        private final String producer = UUID.randomUUID() + ";keep=60";
+        private long sent;
+
+        Connection(String token) {
+            this.token = token;
+            socket = new JsonSocket(token, this);
+        }
 
         void dial() {
             if (!closed) {
@@ -61,31 +91,28 @@ public final class LoopingUser implements AutoCloseable {
 
         @Override
         public void connected() {
-            int inFlight =
-                    switch (call) {
-                        case MESSAGE, REACTION, MARKER, TYPING -> PUBLISHES_IN_FLIGHT;
-                        case PAGE, HISTORY, UNREAD -> READS_IN_FLIGHT;
-                        case SUBSCRIBE, CONNECT -> 1;
-                    };
             for (int i = 0; i < inFlight; i++) {
                 repeat();
             }
         }
 
         private void repeat() {
-            Consumer<JsonNode> again = reply -> repeat();
-            String target = ",\"change\":{\"target\":" + (1 + ++calls / 2 % Transcript.PAGE);
+            Consumer<JsonNode> again = reply -> {
+                accepted.addAndGet(reply.has("error") ? 0 : 1);
+                repeat();
+            };
+            String target = ",\"change\":{\"target\":" + (1 + sent++ / 2 % Transcript.PAGE);
             switch (call) {
                 case MESSAGE -> socket.call("publish", numbered(",\"data\":\"spam\""), again);
                 case REACTION ->
                     socket.call(
                             "publish",
-                            numbered(target + ",\"reaction\":\"+1\",\"kind\":\"" + (calls % 2 == 0 ? "" : "un")
+                            numbered(target + ",\"reaction\":\"+1\",\"kind\":\"" + (sent % 2 == 1 ? "" : "un")
                                     + "react\"}"),
                             again);
                 case MARKER -> socket.call("publish", request(target + ",\"kind\":\"read\"}"), again);
                 case TYPING -> socket.call("publish", request(",\"ephemeral\":true,\"data\":1"), again);
-                case PAGE -> socket.call("folded_history", request(",\"limit\":" + (300 - calls % 200)), again);
+                case PAGE -> socket.call("folded_history", request(",\"limit\":" + (300 - ++calls % 200)), again);
                 case HISTORY -> socket.call("history", request(",\"limit\":300"), again);
                 case UNREAD ->
                     socket.call("unread", "{\"channels\":[\"" + String.join("\",\"", plan.rooms()) + "\"]}", again);
@@ -95,10 +122,14 @@ public final class LoopingUser implements AutoCloseable {
             }
         }
 
-        /** A new producer each time, so that no publish waits for another. */
+        /** Several publishes in flight have a producer each, so that none waits for another. */
         private String numbered(String more) {
+            if (inFlight == 1) {
+                return request(more + ",\"sequence\":" + sent + ",\"confirmed\":" + (sent - 1) + ",\"producer\":\""
+                        + producer + "\"");
+            }
             return request(
-                    more + ",\"sequence\":1,\"producer\":\"" + System.nanoTime() + "-" + calls + "-looper;keep=60\"");
+                    more + ",\"sequence\":1,\"producer\":\"" + System.nanoTime() + "-" + ++calls + "-looper;keep=60\"");
         }
 
         private String request(String more) {
@@ -108,7 +139,7 @@ public final class LoopingUser implements AutoCloseable {
         @Override
         public void ended(String why) {
             sockets.remove(socket);
-            new Connection().dial();
+            new Connection(token).dial();
         }
     }
 

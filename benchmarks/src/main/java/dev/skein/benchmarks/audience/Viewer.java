@@ -32,6 +32,7 @@ final class Viewer implements JsonSocket.Listener {
     private int reading;
     private @Nullable JsonSocket socket;
     private boolean connected;
+    private boolean watching;
     private boolean leaving;
     private int failures;
 
@@ -50,12 +51,20 @@ final class Viewer implements JsonSocket.Listener {
     }
 
     boolean isSettled() {
-        return unanswered.isEmpty() && rooms.values().stream().allMatch(OpenRoom::isOpen);
+        return watching ? unanswered.isEmpty() && rooms.values().stream().allMatch(OpenRoom::isOpen) : connected;
     }
 
     void dial() {
         socket = new JsonSocket(fleet.token(number), this);
         fleet.dial(socket);
+    }
+
+    /** Opens the rooms, and does so again after each reconnect. */
+    void watch() {
+        watching = true;
+        if (connected) {
+            connected();
+        }
     }
 
     /** Reacts to the newest message of each room, and marks it as read. */
@@ -149,8 +158,10 @@ final class Viewer implements JsonSocket.Listener {
     @Override
     public void connected() {
         connected = true;
-        rooms.values().forEach(OpenRoom::connected);
-        List.copyOf(unanswered).forEach(this::publish);
+        if (watching) {
+            rooms.values().forEach(OpenRoom::connected);
+            List.copyOf(unanswered).forEach(this::publish);
+        }
     }
 
     @Override

@@ -81,7 +81,9 @@ final class AudienceRun implements AutoCloseable {
         double cpu = cpuSeconds();
         long start = System.nanoTime();
         audience.arrive();
-        await("arrival", audience::report, this::isSettled);
+        await("connects", audience::report, this::isSettled);
+        audience.watch();
+        await("opens", audience::report, this::isSettled);
         Figures figures = Figures.none()
                 .with(Figure.JOIN_SECONDS, secondsSince(start))
                 .with(Figure.JOIN_CPU, (cpuSeconds() - cpu) * MICROS / viewers())

@@ -72,7 +72,12 @@ final class Neighbour implements OwnWorkload {
     @SuppressWarnings("try") // the looping user runs while it is open
     private static Figures measure(AudiencePlan plan, Settings settings, Consumer<String> note) throws IOException {
         try (PoliteUsers others = new PoliteUsers(plan)) {
-            delays(others, settings.warmup());
+            for (LoopingUser.Call call : LoopingUser.Call.values()) {
+                try (LoopingUser looper = new LoopingUser(plan, call)) {
+                    delays(others, settings.warmup().dividedBy(LoopingUser.Call.values().length));
+                }
+            }
+            Measuring.letPass(RAMP);
             Delays alone = delays(others, settings.measure());
             StringJoiner text = new StringJoiner(", ", "p99 of publish/page in ms: ", "").add(describe("alone", alone));
             Delays worst = alone;

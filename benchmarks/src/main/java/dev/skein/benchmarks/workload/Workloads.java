@@ -39,6 +39,7 @@ public final class Workloads {
             new GatewayRamp(),
             new Audiences(),
             new Neighbour(),
+            new Reactions(),
             new Broadcast());
 
     private Workloads() {}
