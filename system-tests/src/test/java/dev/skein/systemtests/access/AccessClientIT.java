@@ -42,6 +42,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -292,6 +293,24 @@ class AccessClientIT {
                         cli("namespaces", "update", "older", "--preset", "chat").at("/namespaces/0")));
     }
 
+    @Test
+    void theCommandLineSendsMessagesSinglyIfAUserMaySendOnlyAFewAtOnce() {
+        cli("namespaces", "create", "paced", "--shards", "1", "--user-writes-per-second", "2");
+        List<String> arguments = new ArrayList<>(List.of("publish", "paced:a"));
+        arguments.addAll(Collections.nCopies(11, "hello"));
+
+        Said receipts = sayWith("--token", ISSUER.token("ann", 600, "paced:*", "\"publish\""), arguments);
+
+        assertEquals(11, receipts.out.lines().count(), receipts::toString);
+        assertEquals(
+                11,
+                say("history", "paced:a")
+                        .out
+                        .lines()
+                        .filter(line -> line.contains("hello"))
+                        .count());
+    }
+
     private static String describe(JsonNode namespace) {
         return Stream.of(
                         "/payload",
@@ -390,8 +409,12 @@ class AccessClientIT {
     }
 
     private static Said say(String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--json", "--api-key", ROOT, "--endpoints", String.join(",", nodes.endpoints())));
+        return sayWith("--api-key", ROOT, List.of(arguments));
+    }
+
+    private static Said sayWith(String flag, String credential, List<String> arguments) {
+        List<String> all = new ArrayList<>(arguments);
+        all.addAll(List.of("--json", flag, credential, "--endpoints", String.join(",", nodes.endpoints())));
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exit = SkeinCli.execute(new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
