@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -35,6 +36,7 @@ class RoomOptionsIT {
         cluster = new AccessCluster(
                 directory,
                 asked -> asked.body().toString().contains("hooked:denied")
+                                || asked.text("/change/reaction").equals("\u2620\ufe0f")
                         ? "{'error':{'code':403,'message':'no'}}"
                         : "{'result':{}}");
     }
@@ -183,6 +185,40 @@ class RoomOptionsIT {
         assertEquals(103, publish(ann, "a", clear).at("/error/code").asInt());
         assertAccepted(publish(connect(token("mod", "'delete'"), cluster.gateway), "a", clear));
         assertTrue(reactions(ann).isEmpty());
+    }
+
+    @Test
+    void anotherSpellingDoesNotGetAReactionPastTheHook() {
+        namespace = "hooked";
+        cluster.asRoot("Admin/AlterNamespace", "name: 'hooked' rooms {normalize_reactions: true}");
+        cluster.publish("hooked:a", "1");
+        EdgeClient eve = connect("eve", cluster.gateway);
+
+        eventually(() -> assertEquals(
+                403,
+                publish(eve, "a", reaction("react", "\\u2620", ""))
+                        .at("/error/code")
+                        .asInt()));
+        assertAccepted(publish(eve, "a", reaction("react", "\\u2764", "")));
+    }
+
+    @Test
+    void commandsOfAUserWhoSendsFasterThanTheGatewayReadsAreAllAnsweredInOrder() {
+        create("burst", "");
+        EdgeClient eve = connect("eve", cluster.gateway);
+        int frames = 40;
+        int perFrame = 1_000;
+
+        for (int frame = 0; frame < frames; frame++) {
+            eve.send(IntStream.range(frame * perFrame, (frame + 1) * perFrame)
+                    .mapToObj(i -> json("{'id':" + (100 + i) + ",'rpc':{'method':'skein.ping'}}"))
+                    .collect(Collectors.joining("\n")));
+        }
+
+        assertAccepted(publish(connect("bob", cluster.gateway), "a", "'data':1"));
+        for (int i = 0; i < frames * perFrame; i++) {
+            assertEquals(100 + i, eve.await(reply -> reply.has("id")).path("id").asInt());
+        }
     }
 
     @Test

@@ -1,7 +1,9 @@
 package dev.skein.server.gateway.channel;
 
+import com.google.common.collect.Maps;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -14,8 +16,12 @@ import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
+import dev.skein.server.runtime.loop.TimeSlices;
 import dev.skein.server.runtime.loop.Turns;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -31,6 +37,7 @@ import java.util.random.RandomGenerator;
  * @param fanout to subscribe and to read
  * @param folded to read folded history and unread counts
  * @param readTurns bounds the reads that run for a user, by share
+ * @param slices share the time of each event loop among users
  * @param deleter to purge channels
  * @param audit records purges
  * @param presence who of its clients is in which channels
@@ -51,6 +58,7 @@ public record EdgeParts(
         Fanout fanout,
         FoldedReads folded,
         Turns<Long> readTurns,
+        Map<Loop, TimeSlices> slices,
         ChannelDeleter deleter,
         Audit audit,
         PresenceDesk presence,
@@ -80,6 +88,9 @@ public record EdgeParts(
                 messaging.fanout(),
                 messaging.folded(),
                 new Turns<>(EdgeLimits.READS_IN_FLIGHT_MAX),
+                Maps.toMap(
+                        messaging.loops().all(),
+                        loop -> new TimeSlices(loop, messaging.parts().time(), Caller.SERVICE_SHARE)),
                 messaging.deleter(),
                 audit,
                 messaging.presence(),
@@ -87,5 +98,10 @@ public record EdgeParts(
                 messaging.loops(),
                 messaging.parts().time(),
                 messaging.parts().random());
+    }
+
+    /** On the loop: runs work in its user's time slice. */
+    public void runInSlice(Loop loop, long share, Runnable work) {
+        Objects.requireNonNull(slices.get(loop)).run(share, work);
     }
 }

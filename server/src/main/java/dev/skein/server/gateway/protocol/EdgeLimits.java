@@ -41,6 +41,9 @@ public final class EdgeLimits {
      */
     public static final int WAITING_BYTES_MAX = 256 << 10;
 
+    /** Commands from HTTP requests that wait for their user's time slice. Reached: 3013. */
+    public static final int UNPAUSED_BYTES_MAX = 1 << 20;
+
     /** Unanswered reads among them, each of which may be a long answer. Reached: error 111. */
     public static final int READS_IN_FLIGHT_MAX = 8;
 

@@ -165,6 +165,10 @@ public final class Publications {
 
     /** An unsigned number; empty when it is none. */
     public static OptionalLong number(String text, int radix) {
+        if (text.isEmpty()) {
+            // The usual case, which is spared the stack trace of an exception.
+            return OptionalLong.empty();
+        }
         try {
             return OptionalLong.of(Long.parseUnsignedLong(text, radix));
         } catch (NumberFormatException none) {

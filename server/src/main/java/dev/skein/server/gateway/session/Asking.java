@@ -350,13 +350,14 @@ final class Asking {
     }
 
     private <T> void replyWhenRead(int commandId, CompletableFuture<T> read, Consumer<T> reply, Runnable done) {
-        read.whenComplete((result, failure) -> loop.execute(() -> {
+        long share = session.credential().requester().share();
+        read.whenComplete((result, failure) -> loop.execute(() -> parts.runInSlice(loop, share, () -> {
             done.run();
             wasRead(
                     failure == null
                             ? () -> reply.accept(result)
                             : () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))));
-        }));
+        })));
     }
 
     private void wasRead(Runnable respond) {

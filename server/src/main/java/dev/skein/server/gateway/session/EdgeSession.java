@@ -20,7 +20,6 @@ import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
-import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
@@ -64,6 +63,7 @@ public final class EdgeSession implements Live {
 
     private final StartPace starts;
     private final FirstFrames frames;
+    private final IncomingCommands commands;
 
     private State state = State.OPENING;
 
@@ -115,7 +115,16 @@ public final class EdgeSession implements Live {
             SessionRegistry registry,
             Consumer<Live> ended) {}
 
-    private final class ConnectionOwner implements ClientConnection.Owner {
+    private final class ConnectionOwner implements ClientConnection.Owner, IncomingCommands.Session {
+
+        /** What a client has sent in the hope of being let in goes with the refusal. */
+        @Override
+        public boolean handle(Command command) {
+            heard();
+            EdgeSession.this.handle(command);
+            return state != State.REFUSED;
+        }
+
         @Override
         public void close(Farewell farewell) {
             EdgeSession.this.close(farewell);
@@ -145,7 +154,8 @@ public final class EdgeSession implements Live {
         this.parts = shared.parts();
         this.loop = loop;
         this.transport = transport;
-        this.client = new ClientConnection(parts, loop, transport, opening, new ConnectionOwner());
+        ConnectionOwner owner = new ConnectionOwner();
+        this.client = new ClientConnection(parts, loop, transport, opening, owner);
         this.credential = new SessionCredential(parts, client);
         SessionParts session = new SessionParts(client, credential, shared.pushes(), shared.audience());
         this.presence = new EdgePresence(parts, loop, session);
@@ -153,7 +163,11 @@ public final class EdgeSession implements Live {
                 parts,
                 session,
                 presence,
-                parts.fanout().pump(loop, transport::isReady, EdgeLimits.READS_MAX),
+                parts.fanout()
+                        .pump(
+                                turn -> loop.execute(() -> transport.batch(turn)),
+                                transport::isReady,
+                                EdgeLimits.READS_MAX),
                 this::answered);
         this.order = new CommandOrder(loop, channels, this::further);
         this.asking = new Asking(parts, loop, session);
@@ -167,7 +181,9 @@ public final class EdgeSession implements Live {
         this.openedNanos = parts.time().nanoTime();
         this.readyNanos = openedNanos;
         this.starts = new StartPace(parts.subscriptionsMax(), openedNanos);
-        this.frames = new FirstFrames(loop, parts.time(), waitingMax(), this::take);
+        this.commands = new IncomingCommands(
+                transport, work -> parts.runInSlice(loop, Caller.shareOf(credential.caller()), work), owner);
+        this.frames = new FirstFrames(loop, parts.time(), waitingMax(), commands::received);
     }
 
     String secret() {
@@ -208,24 +224,6 @@ public final class EdgeSession implements Live {
     public void received(byte[] frame) {
         heard();
         frames.received(frame);
-    }
-
-    private void take(byte[] frame) {
-        boolean refusedBefore = state == State.REFUSED;
-        try {
-            for (Command command : client.codec().decode(frame)) {
-                if (state == State.REFUSED && !refusedBefore) {
-                    // What the client sent in the hope of being let in.
-                    return;
-                }
-                handle(command);
-            }
-        } catch (BadFrameException malformed) {
-            close(
-                    malformed.exceedsLimit()
-                            ? Farewell.BAD_REQUEST.because(malformed.getMessage())
-                            : Farewell.BAD_REQUEST);
-        }
     }
 
     /** The client has shown that it is there. Its pong, or the ping, may be waiting behind other bytes. */
@@ -582,6 +580,7 @@ public final class EdgeSession implements Live {
             shared.audience().left(client.info().getUser(), this);
         }
         state = State.ENDED;
+        commands.close();
         client.ended();
         credential.close();
         order.close();

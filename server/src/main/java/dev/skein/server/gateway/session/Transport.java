@@ -27,6 +27,16 @@ public interface Transport {
     /** Nothing may overtake the replies that have been sent so far. */
     default void barrier() {}
 
+    /** Runs work that sends several replies, and then writes them to the socket together. */
+    default void batch(Runnable work) {
+        work.run();
+    }
+
+    /** Stops or resumes reading commands. Returns false if it cannot, because they come by other connections. */
+    default boolean pauseReading(boolean paused) {
+        return false;
+    }
+
     /** Whether commands come by other connections, so that the client has to be told whereto. */
     boolean isEmulated();
 

@@ -10,12 +10,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes replies to a WebSocket at the pace of its link. The acknowledgements for its {@link SendWindow} are the
@@ -54,6 +56,11 @@ final class FrameWriter {
     private boolean hasProbed;
     private boolean paced = true;
     private long writtenNanos;
+    private boolean batching;
+    private boolean unflushed;
+
+    /** Delays a flush until the loop has run its other tasks; null if the connection has no such handler. */
+    private final @Nullable ChannelHandlerContext consolidation;
 
     /**
      * @param inParts whether the client has asked for large replies in parts
@@ -67,6 +74,7 @@ final class FrameWriter {
         this.unpaced = unpaced;
         this.writtenNanos = time.nanoTime();
         this.window = new SendWindow(writtenNanos);
+        this.consolidation = connection.pipeline().context(FlushConsolidationHandler.class);
     }
 
     boolean isReady() {
@@ -100,6 +108,22 @@ final class FrameWriter {
         } else {
             window.advance(time.nanoTime());
             write(List.of(reply));
+        }
+    }
+
+    /**
+     * Flushes right after the work, if that has sent anything. With a task for each flush, the first of 5,000
+     * subscribers would get a message only when it has been queued for the last.
+     */
+    void batch(Runnable work) {
+        batching = true;
+        try {
+            work.run();
+        } finally {
+            batching = false;
+            if (unflushed) {
+                flush();
+            }
         }
     }
 
@@ -193,10 +217,7 @@ final class FrameWriter {
         }
         window.add(size);
         writtenNanos = time.nanoTime();
-        // A frame that fails half written must be the last.
-        connection
-                .writeAndFlush(codec.isText() ? new TextWebSocketFrame(bytes) : new BinaryWebSocketFrame(bytes))
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        enqueue(codec.isText() ? new TextWebSocketFrame(bytes) : new BinaryWebSocketFrame(bytes));
         if (window.needsProbe(0)) {
             probe();
         }
@@ -207,8 +228,13 @@ final class FrameWriter {
             hasProbed = true;
             var unused = connection.eventLoop().schedule(this::checkFirstPong, FIRST_PONG_SECONDS, TimeUnit.SECONDS);
         }
-        connection
-                .writeAndFlush(new PingWebSocketFrame(Unpooled.copyLong(window.probe())))
+        enqueue(new PingWebSocketFrame(Unpooled.copyLong(window.probe())));
+    }
+
+    /** A frame that fails half written must be the last. */
+    private void enqueue(WebSocketFrame frame) {
+        unflushed = batching;
+        (batching ? connection.write(frame) : connection.writeAndFlush(frame))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
@@ -221,9 +247,11 @@ final class FrameWriter {
 
     /** Past what gathers small frames of many connections: each has a copy of its own until it is written. */
     private void flush() {
-        ChannelHandlerContext gathering = connection.pipeline().context(FlushConsolidationHandler.class);
-        if (gathering != null) {
-            gathering.flush();
+        unflushed = false;
+        if (consolidation != null) {
+            consolidation.flush();
+        } else {
+            connection.flush();
         }
     }
 }

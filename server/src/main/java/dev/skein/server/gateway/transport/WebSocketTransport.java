@@ -224,6 +224,17 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     }
 
     @Override
+    public void batch(Runnable work) {
+        frames.batch(work);
+    }
+
+    @Override
+    public boolean pauseReading(boolean paused) {
+        connection.config().setAutoRead(!paused);
+        return true;
+    }
+
+    @Override
     public void barrier() {
         frames.barrier();
     }

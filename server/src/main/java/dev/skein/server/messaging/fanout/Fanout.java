@@ -15,6 +15,7 @@ import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -79,16 +80,17 @@ public final class Fanout implements AutoCloseable {
 
     /** What lets the subscriptions of one session send in turn. */
     public Pump pump(Loop loop, BooleanSupplier transportReady) {
-        return pump(loop, transportReady, parts.limits().readsMax());
+        return pump(loop::execute, transportReady, parts.limits().readsMax());
     }
 
     /**
      * The same for a session that can't take as much.
      *
+     * @param turns runs a task later on the session's loop
      * @param readsMax store pages that it reads at a time
      */
-    public Pump pump(Loop loop, BooleanSupplier transportReady, int readsMax) {
-        return new Pump(loop, transportReady, readsMax, parts.limits().batchBytesMax());
+    public Pump pump(Executor turns, BooleanSupplier transportReady, int readsMax) {
+        return new Pump(turns, transportReady, readsMax, parts.limits().batchBytesMax());
     }
 
     /**

@@ -1,9 +1,9 @@
 package dev.skein.server.messaging.fanout;
 
-import dev.skein.server.runtime.loop.Loop;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** Lets the subscriptions of one session send in turn, while the transport takes it. Owned by the session's loop. */
@@ -15,7 +15,7 @@ public final class Pump {
      */
     private static final int FRAMES_PER_TURN = 64;
 
-    private final Loop loop;
+    private final Executor turns;
     private final BooleanSupplier transportReady;
     private final int readsMax;
     private final int pageBytesMax;
@@ -36,8 +36,8 @@ public final class Pump {
     private boolean scheduled;
     private boolean closed;
 
-    Pump(Loop loop, BooleanSupplier transportReady, int readsMax, int pageBytesMax) {
-        this.loop = loop;
+    Pump(Executor turns, BooleanSupplier transportReady, int readsMax, int pageBytesMax) {
+        this.turns = turns;
         this.transportReady = transportReady;
         this.readsMax = readsMax;
         this.pageBytesMax = pageBytesMax;
@@ -96,7 +96,7 @@ public final class Pump {
         }
         if (!runnable.isEmpty()) {
             scheduled = true;
-            loop.execute(this::turn);
+            turns.execute(this::turn);
         }
     }
 

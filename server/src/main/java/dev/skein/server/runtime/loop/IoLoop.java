@@ -115,7 +115,7 @@ final class IoLoop implements Loop {
         }
     }
 
-    private static void guarded(Runnable task) {
+    static void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error defect) {

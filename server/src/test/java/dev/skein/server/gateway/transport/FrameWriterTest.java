@@ -78,6 +78,21 @@ class FrameWriterTest {
     }
 
     @Test
+    void aBatchIsFlushedOnceAtItsEnd() {
+        FrameWriter writer = writer(false);
+
+        writer.batch(() -> {
+            writer.send(List.of("a".getBytes(UTF_8)));
+            writer.send(List.of("b".getBytes(UTF_8)));
+            read();
+            assertEquals(List.of(), frames);
+        });
+
+        read();
+        assertEquals(List.of("a", "b"), frames);
+    }
+
+    @Test
     void partsEndBetweenCharacters() {
         String reply = "a" + "🎈".repeat(2_000);
         writer(true).sendAhead(reply.getBytes(UTF_8));

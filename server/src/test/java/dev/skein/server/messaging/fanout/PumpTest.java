@@ -125,7 +125,7 @@ class PumpTest {
 
     private void usePagesOf(int bytes) {
         pump.close();
-        pump = new Pump(loop, () -> sent.size() < room, READS, bytes);
+        pump = new Pump(loop::execute, () -> sent.size() < room, READS, bytes);
         subscriptions.forEach(pump::add);
     }
 

@@ -1,0 +1,154 @@
+package dev.skein.server.gateway.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.proto.edge.v1.Command;
+import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.loopback.ManualLoop;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class IncomingCommandsTest implements Transport, IncomingCommands.Session {
+
+    private static final int REFUSED = 13;
+    private static final int BROKEN = 66;
+    private static final String LARGE = "{\"id\":1}" + " ".repeat(60_000);
+
+    private final ManualLoop slices = new ManualLoop();
+    private final IncomingCommands commands = new IncomingCommands(this, slices::execute, this);
+    private final List<Integer> handled = new ArrayList<>();
+    private final List<Farewell> farewells = new ArrayList<>();
+    private boolean emulated;
+    private boolean paused;
+
+    @Test
+    void theCommandsOfAFrameRunOneAtATimeAndInOrder() {
+        receive("{\"id\":1}\n{\"id\":2}");
+        receive("{\"id\":3}");
+
+        slices.runOnePass();
+        assertEquals(List.of(1), handled);
+        slices.run();
+        assertEquals(List.of(1, 2, 3), handled);
+    }
+
+    @Test
+    void aSocketIsNotReadWhileTooMuchWaits() {
+        for (int i = 0; i < 5; i++) {
+            assertFalse(paused);
+            receive(LARGE);
+        }
+        assertTrue(paused);
+
+        slices.run();
+
+        assertFalse(paused);
+        assertEquals(5, handled.size());
+        assertEquals(List.of(), farewells);
+    }
+
+    @Test
+    void aSessionThatCannotBePausedEndsAtItsLimit() {
+        emulated = true;
+        for (int i = 0; i < EdgeLimits.UNPAUSED_BYTES_MAX / LARGE.length(); i++) {
+            receive(LARGE);
+        }
+        assertEquals(List.of(), farewells);
+
+        receive(LARGE);
+
+        assertEquals(List.of(Farewell.TOO_MANY_REQUESTS), farewells);
+    }
+
+    @Test
+    void aMalformedFrameEndsTheSessionAndItsPause() {
+        receive("{\"id\":1}");
+        receive("[]");
+        for (int i = 0; i < 5; i++) {
+            receive(LARGE);
+        }
+
+        slices.run();
+
+        assertEquals(List.of(1), handled);
+        assertEquals(List.of(Farewell.BAD_REQUEST), farewells);
+        assertFalse(paused);
+    }
+
+    @Test
+    void aRefusalDropsOnlyTheRestOfItsFrame() {
+        receive("{\"id\":" + REFUSED + "}\n{\"id\":2}");
+        receive("{\"id\":3}");
+
+        slices.run();
+
+        assertEquals(List.of(REFUSED, 3), handled);
+    }
+
+    @Test
+    void aDefectEndsTheSession() {
+        receive("{\"id\":" + BROKEN + "}\n{\"id\":2}");
+
+        slices.run();
+
+        assertEquals(List.of(), handled);
+        assertEquals(List.of(Farewell.INTERNAL), farewells);
+    }
+
+    private void receive(String frame) {
+        commands.received(frame.getBytes(UTF_8));
+    }
+
+    @Override
+    public boolean handle(Command command) {
+        if (command.getId() == BROKEN) {
+            throw new IllegalStateException("a defect");
+        }
+        handled.add(command.getId());
+        return command.getId() != REFUSED;
+    }
+
+    @Override
+    public void close(Farewell farewell) {
+        farewells.add(farewell);
+        commands.close();
+    }
+
+    @Override
+    public boolean pauseReading(boolean pause) {
+        paused = pause && !emulated;
+        return !emulated;
+    }
+
+    @Override
+    public Codec codec() {
+        return Codecs.JSON;
+    }
+
+    @Override
+    public boolean isReady() {
+        return true;
+    }
+
+    @Override
+    public long queuedBytes() {
+        return 0;
+    }
+
+    @Override
+    public void send(List<byte[]> replies) {
+        throw new AssertionError("only the session replies");
+    }
+
+    @Override
+    public boolean isEmulated() {
+        return emulated;
+    }
+}
