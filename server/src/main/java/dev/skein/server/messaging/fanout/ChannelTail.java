@@ -9,6 +9,7 @@ import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
 import dev.skein.server.messaging.fanout.TailRing.Growth;
+import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
@@ -20,7 +21,6 @@ import dev.skein.server.messaging.summary.Thinning;
 import dev.skein.server.peer.locate.ShardMap.Located;
 import dev.skein.server.runtime.loop.Loop;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,7 +54,6 @@ final class ChannelTail {
     private volatile @Nullable Summariser summariser;
 
     // Owned by the loop.
-    private final List<Runnable> unconfirmed = new ArrayList<>();
     private boolean closed;
 
     // Guarded by the monitor, which a source holds while it fills the ring. Only the present one may do that.
@@ -143,23 +142,14 @@ final class ChannelTail {
         }
     }
 
-    /** Runs {@code next} on any thread after a {@link StartConfirmation}. Callers that come together share one. */
-    void confirm(Runnable next) {
-        loop.execute(() -> {
-            unconfirmed.add(next);
-            if (unconfirmed.size() == 1) {
-                loop.execute(this::confirmAll);
-            }
-        });
-    }
-
-    private void confirmAll() {
-        List<Runnable> waiting = List.copyOf(unconfirmed);
-        unconfirmed.clear();
-        CompletableFuture<Void> confirmation = source().or(() -> sources.nearest(shard))
-                .map(replica -> replica.confirm(channel))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
-        StartConfirmation.await(confirmation, loop, () -> waiting.forEach(Runnable::run));
+    /** Runs {@code next} on any thread after a {@link StartConfirmation}. */
+    void confirm(ChannelReads reads, Runnable next) {
+        loop.execute(() -> StartConfirmation.await(
+                source().or(() -> sources.nearest(shard))
+                        .<CompletableFuture<?>>map(replica -> reads.confirm(replica, channel))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)),
+                loop,
+                next));
     }
 
     private synchronized Optional<ChannelSource> source() {

@@ -232,7 +232,8 @@ public final class Subscription {
         if (start.hasLatest() || start.getFromCase() == Start.FromCase.FROM_NOT_SET) {
             locate(start);
         } else {
-            tail.confirm(() -> loop.execute(() -> locate(start)));
+            tail.confirm(
+                    parts.reads.onBehalfOf(new Requester(share, lifetime)), () -> loop.execute(() -> locate(start)));
         }
     }
 

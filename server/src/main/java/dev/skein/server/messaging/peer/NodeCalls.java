@@ -184,11 +184,13 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     public void channelHead(ChannelHeadRequest request, StreamObserver<ChannelHeadResponse> out) {
         String channel = request.getChannel();
         respond(
-                read(
-                        channel,
-                        request.getLinearizable(),
-                        request.getShare(),
-                        replica -> headOf(replica.extent(channel))),
+                request.getConfirmOnly()
+                        ? replica(channel, true).thenApply(replica -> ChannelHeadResponse.getDefaultInstance())
+                        : read(
+                                channel,
+                                request.getLinearizable(),
+                                request.getShare(),
+                                replica -> headOf(replica.extent(channel))),
                 error -> ChannelHeadResponse.newBuilder().setError(error).build(),
                 out);
     }

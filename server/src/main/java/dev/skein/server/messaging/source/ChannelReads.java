@@ -1,5 +1,7 @@
 package dev.skein.server.messaging.source;
 
+import com.google.common.collect.Iterables;
+import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.node.v1.ScanShardRequest;
@@ -15,6 +17,7 @@ import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -30,10 +33,13 @@ public final class ChannelReads {
     private final PeerCalls peers;
     private final SharedReads<Head, Head, ChannelExtent> heads;
     private final SharedReads<Page, Page, ChannelPage> pages;
+    private final SharedReads<Confirmation, ChannelSource, Boolean> confirmations;
 
     private record Head(ShardId shard, String channel, boolean linearizable) {}
 
     private record Page(ShardId shard, ChannelQuery query, boolean linearizable) {}
+
+    private record Confirmation(NodeId replica, String channel) {}
 
     public ChannelReads(Sources sources, PeerCalls peers, Loops loops, TimeSource time) {
         this.sources = sources;
@@ -42,6 +48,9 @@ public final class ChannelReads {
                 .start(head.shard, source -> source.head(head.channel, head.linearizable)));
         pages = SharedReads.ofEqualResults(loops, time, (page, all) -> onBehalfOf(all)
                 .start(page.shard, source -> source.read(page.query, page.linearizable)));
+        confirmations = new SharedReads<>(loops, time, (wanted, replicas, all) -> Iterables.getLast(replicas)
+                .confirm(wanted.channel)
+                .thenApply(confirmed -> Collections.nCopies(replicas.size(), true)));
     }
 
     private ChannelReads(ChannelReads ofNode, Requester client) {
@@ -49,6 +58,7 @@ public final class ChannelReads {
         peers = ofNode.peers.onBehalfOf(client);
         heads = ofNode.heads;
         pages = ofNode.pages;
+        confirmations = ofNode.confirmations;
     }
 
     /** See {@link PeerCalls#onBehalfOf}. */
@@ -66,6 +76,11 @@ public final class ChannelReads {
     public CompletableFuture<ChannelPage> page(ShardId shard, ChannelQuery query, boolean linearizable) {
         Page page = new Page(shard, query, linearizable);
         return pages.read(page, page, peers.requester());
+    }
+
+    /** See {@link ChannelSource#confirm}. No other replica is tried. */
+    public CompletableFuture<?> confirm(ChannelSource replica, String channel) {
+        return confirmations.read(new Confirmation(replica.node(), channel), replica, peers.requester());
     }
 
     /** See {@link ChannelSource#scan}. */

@@ -56,10 +56,14 @@ public final class FoldedReads {
     /** A request for more channels counts less far in each. */
     private static final int FULLY_COUNTED_CHANNELS = 100;
 
+    /** An outline corrects a room that its viewer sees already, so it can wait longer for the rest of a crowd. */
+    private static final long OUTLINE_CROWD_MILLIS = 500;
+
     private final ShardMap shards;
     private final PeerCalls peers;
     private final ReaderPool readers;
     private final SharedReads<Page, String, FoldedHistoryResponse> pages;
+    private final SharedReads<Page, String, FoldedHistoryResponse> outlines;
 
     /** A request without the parts that differ from caller to caller. */
     private record Page(ShardId shard, ReadFoldedRequest request) {}
@@ -68,8 +72,10 @@ public final class FoldedReads {
         this.shards = shards;
         this.peers = peers;
         this.readers = readers;
-        pages = new SharedReads<>(
-                loops, time, (page, viewers, all) -> onBehalfOf(all).readForAll(page, viewers));
+        SharedReads.Source<Page, String, FoldedHistoryResponse> source =
+                (page, viewers, all) -> onBehalfOf(all).readForAll(page, viewers);
+        pages = new SharedReads<>(loops, time, source);
+        outlines = new SharedReads<>(loops, time, OUTLINE_CROWD_MILLIS, source);
     }
 
     private FoldedReads(FoldedReads ofNode, Requester client) {
@@ -77,6 +83,7 @@ public final class FoldedReads {
         peers = ofNode.peers.onBehalfOf(client);
         readers = ofNode.readers;
         pages = ofNode.pages;
+        outlines = ofNode.outlines;
     }
 
     /** See {@link PeerCalls#onBehalfOf}. */
@@ -149,7 +156,8 @@ public final class FoldedReads {
         }
         ReadFoldedRequest.Builder common = request.toBuilder();
         common.getPageBuilder().clearUser().clearIncludes();
-        return pages.read(new Page(shard, common.build()), request.getPage().getUser(), peers.requester());
+        return (request.getPage().getOutline() ? outlines : pages)
+                .read(new Page(shard, common.build()), request.getPage().getUser(), peers.requester());
     }
 
     private CompletableFuture<List<FoldedHistoryResponse>> readForAll(Page page, List<String> viewers) {

@@ -67,11 +67,11 @@ final class RemoteSource implements ChannelSource {
 
     @Override
     public CompletableFuture<ChannelExtent> head(String name, boolean linearizable) {
-        ChannelHeadRequest request = ChannelHeadRequest.newBuilder()
-                .setChannel(name)
-                .setShare(peer.requester().share())
-                .setLinearizable(linearizable)
-                .build();
+        return head(ChannelHeadRequest.newBuilder().setChannel(name).setLinearizable(linearizable));
+    }
+
+    private CompletableFuture<ChannelExtent> head(ChannelHeadRequest.Builder wanted) {
+        ChannelHeadRequest request = wanted.setShare(peer.requester().share()).build();
         return peer.download(NodeServiceGrpc.getChannelHeadMethod(), request, ChannelHeadResponse::getError)
                 .thenApply(RemoteSource::extent);
     }
@@ -115,7 +115,11 @@ final class RemoteSource implements ChannelSource {
 
     @Override
     public CompletableFuture<Void> confirm(String name) {
-        return head(name, true).thenCompose(confirmed -> link.flush());
+        return head(ChannelHeadRequest.newBuilder()
+                        .setChannel(name)
+                        .setLinearizable(true)
+                        .setConfirmOnly(true))
+                .thenCompose(confirmed -> link.flush());
     }
 
     private static ChannelPage page(ReadChannelResponse response) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedReads<K, A, R> {
 
-    /** The longest wait for a read to start, also behind one that hangs. */
+    /** The longest wait for a read to start behind one that hangs, and the usual one in a crowd. */
     static final long GATHER_MILLIS = 100;
 
     /** Bounds the size of a request, and the time for which it occupies a reader. */
@@ -50,6 +50,7 @@ final class SharedReads<K, A, R> {
 
     private final Loops loops;
     private final TimeSource time;
+    private final long crowdMillis;
     private final Source<K, A, R> source;
 
     /** The next group of each key that is being read, or has just had a crowd. Guarded by the monitor. */
@@ -61,10 +62,16 @@ final class SharedReads<K, A, R> {
     private long periodStartNanos;
 
     SharedReads(Loops loops, TimeSource time, Source<K, A, R> source) {
-        this.time = time;
-        periodStartNanos = time.nanoTime();
+        this(loops, time, GATHER_MILLIS, source);
+    }
+
+    /** @param crowdMillis the longest wait for a read to start in a crowd */
+    SharedReads(Loops loops, TimeSource time, long crowdMillis, Source<K, A, R> source) {
         this.loops = loops;
+        this.time = time;
+        this.crowdMillis = crowdMillis;
         this.source = source;
+        periodStartNanos = time.nanoTime();
     }
 
     /** For reads whose result is the same for every caller. */
@@ -115,6 +122,7 @@ final class SharedReads<K, A, R> {
         final List<Call<A, R>> calls = new ArrayList<>(1);
         private final K key;
         private Loop.@Nullable Timer timer;
+        private volatile boolean followsCrowd;
 
         Group(K key) {
             this.key = key;
@@ -123,7 +131,8 @@ final class SharedReads<K, A, R> {
         void startLater() {
             synchronized (SharedReads.this) {
                 if (timer == null) {
-                    timer = loops.here(key.hashCode()).schedule(GATHER_MILLIS, this::start);
+                    timer = loops.here(key.hashCode())
+                            .schedule(followsCrowd ? crowdMillis : GATHER_MILLIS, this::start);
                 }
             }
         }
@@ -154,7 +163,7 @@ final class SharedReads<K, A, R> {
                     .distinct()
                     .count();
             long first = calls.get(0).requester.share();
-            boolean crowd = Math.max(users, countBeginner(key, first)) >= CROWD_MIN;
+            next.followsCrowd = Math.max(users, countBeginner(key, first)) >= CROWD_MIN;
             // A group of several users takes its own turns, so that no member's backlog delays the others.
             long share = users == 1 ? first : key.hashCode() | 1;
             Requester all = new Requester(share, lifetime());
@@ -162,7 +171,7 @@ final class SharedReads<K, A, R> {
                             calls.stream().map(Call::argument).toList())
                     .thenCompose(arguments -> source.read(key, arguments, all))
                     .whenComplete((results, failure) -> {
-                        if (crowd) {
+                        if (next.followsCrowd) {
                             next.startLater();
                         } else {
                             next.start();
