@@ -42,8 +42,9 @@ public final class Pushes {
 
     private byte @Nullable [] of(
             String channel, long epoch, TailMessage message, @Nullable TailMessage before, boolean differences) {
-        int place = ((channel.hashCode() * 31 + Long.hashCode(message.serial())) * 2 + (differences ? 1 : 0))
-                & (PLACES - 1);
+        // Ephemeral messages have the serial of the message before them, and would evict that and each other.
+        int number = message.ephemeral() ? System.identityHashCode(message) : Long.hashCode(message.serial());
+        int place = ((channel.hashCode() * 31 + number) * 2 + (differences ? 1 : 0)) & (PLACES - 1);
         Pushed present = places.get(place);
         byte[] known =
                 present != null && present.is(channel, message, before, differences) ? present.bytes.get() : null;
