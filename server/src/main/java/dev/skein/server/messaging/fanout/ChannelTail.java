@@ -97,7 +97,7 @@ final class ChannelTail {
     /** The messages that summarised subscriptions get. */
     synchronized TailView thinned() {
         if (views.size() == 1) {
-            views = List.of(all, new TailView(all.ring().filtered(new Thinning())));
+            views = List.of(all, new TailView(all.ring().filtered(new Thinning(this::summaryIntervalMillis))));
         }
         return views.get(1);
     }
@@ -106,7 +106,7 @@ final class ChannelTail {
         Summariser present = summariser;
         if (present == null) {
             present = new Summariser(
-                    loop, time, (serials, includes) -> reads.outlines(located, serials, includes), this::wakeReaders);
+                    loop, time, (serials, includes) -> reads.outlines(located, serials, includes), this::deliver);
             if (all.ring().isStarted()) {
                 present.started(all.ring().epoch(), all.ring().lastSerial());
             }
@@ -240,6 +240,16 @@ final class ChannelTail {
 
     private void retryLater() {
         loop.schedule(backoff.next().toMillis(), this::followBest);
+    }
+
+    private long summaryIntervalMillis() {
+        Summariser present = summariser;
+        return present == null ? 0 : present.intervalMillis();
+    }
+
+    /** The subscriptions' loops are not this one, and only they show how long a delivery takes. */
+    private CompletableFuture<?> deliver() {
+        return CompletableFuture.allOf(views.stream().flatMap(TailView::deliver).toArray(CompletableFuture<?>[]::new));
     }
 
     private void wakeReaders() {

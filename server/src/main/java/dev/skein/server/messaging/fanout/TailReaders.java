@@ -5,10 +5,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The subscriptions of one loop that have taken everything from a ring and wait for more. */
 final class TailReaders {
+
+    /** Waking the subscriptions, letting each send and flushing their connections each take a pass of the loop. */
+    private static final int DELIVERY_PASSES = 3;
 
     private final Loop loop;
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -37,6 +41,16 @@ final class TailReaders {
         if (scheduled.compareAndSet(false, true)) {
             loop.execute(this::tell);
         }
+    }
+
+    /** The same, and completes when those who were told have sent what they could. */
+    CompletableFuture<Void> deliver() {
+        wake();
+        CompletableFuture<Void> passed = CompletableFuture.completedFuture(null);
+        for (int pass = 0; pass < DELIVERY_PASSES; pass++) {
+            passed = passed.thenRunAsync(() -> {}, loop::execute);
+        }
+        return passed;
     }
 
     private void tell() {

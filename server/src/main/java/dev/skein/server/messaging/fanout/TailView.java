@@ -2,7 +2,9 @@ package dev.skein.server.messaging.fanout;
 
 import dev.skein.server.runtime.loop.Loop;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** A ring, and the subscriptions that wait for it. Thread-safe. */
 final class TailView {
@@ -22,6 +24,11 @@ final class TailView {
     /** Where the subscriptions of a loop wait. Whoever has it before looking at the ring misses no change. */
     TailReaders readers(Loop of) {
         return readers.computeIfAbsent(of, TailReaders::new);
+    }
+
+    /** See {@link TailReaders#deliver}. */
+    Stream<CompletableFuture<Void>> deliver() {
+        return readers.values().stream().map(TailReaders::deliver);
     }
 
     void wake() {

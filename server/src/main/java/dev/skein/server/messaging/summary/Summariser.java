@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +36,6 @@ public final class Summariser {
     /** The pause after a summary lasts at least this many times as long as its delivery took. */
     static final int PAUSE_PER_DELIVERY = 3;
 
-    /** Waking the subscriptions, letting each send and flushing their connections each take a pass of the loop. */
-    private static final int DELIVERY_PASSES = 3;
-
     /** Forgotten totals make every viewer read again, so one user in a loop must not cause that more often. */
     static final long FORGOTTEN_MILLIS = 30_000;
 
@@ -53,12 +51,13 @@ public final class Summariser {
     private final Loop loop;
     private final TimeSource time;
     private final Outlines outlines;
-    private final Runnable published;
+    private final Supplier<CompletableFuture<?>> deliver;
     private final ChangedTotals totals = new ChangedTotals();
     private final List<Round> rounds = new ArrayList<>(0);
     private PendingChanges changes = new PendingChanges();
 
     private volatile long lastNumber;
+    private volatile long intervalMillis = INTERVAL_MILLIS;
     private long lastNumberAtSweep;
     private boolean started;
     private boolean closed;
@@ -75,12 +74,12 @@ public final class Summariser {
 
     private long undoneConfirmed;
 
-    /** @param published called on the loop after each summary */
-    public Summariser(Loop loop, TimeSource time, Outlines outlines, Runnable published) {
+    /** @param deliver called on the loop after each summary; completes when the subscriptions have sent it */
+    public Summariser(Loop loop, TimeSource time, Outlines outlines, Supplier<CompletableFuture<?>> deliver) {
         this.time = time;
         this.loop = loop;
         this.outlines = outlines;
-        this.published = published;
+        this.deliver = deliver;
     }
 
     /** A source reports everything after a position. If it is not the first, removals may have been missed. */
@@ -119,6 +118,11 @@ public final class Summariser {
             outdate();
         }
         schedule();
+    }
+
+    /** The pause after the last summary. */
+    public long intervalMillis() {
+        return intervalMillis;
     }
 
     /** Asks for a summary although there may be nothing to report. */
@@ -245,18 +249,14 @@ public final class Summariser {
             }
         }
         long beganNanos = time.nanoTime();
-        published.run();
-        pauseAfter(DELIVERY_PASSES, beganNanos);
+        var unused = deliver.get().thenRun(() -> pauseAfter(time.nanoTime() - beganNanos));
     }
 
-    /** On an overloaded node summaries become rarer, and leave the loop to messages and requests. */
-    private void pauseAfter(int passes, long beganNanos) {
-        if (passes > 0) {
-            loop.execute(() -> pauseAfter(passes - 1, beganNanos));
-        } else {
-            long millis = PAUSE_PER_DELIVERY * TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - beganNanos);
-            loop.schedule(Longs.constrainToRange(millis, INTERVAL_MILLIS, INTERVAL_MILLIS_MAX), this::resume);
-        }
+    /** On an overloaded node summaries become rarer, and leave the loops to messages and requests. */
+    private void pauseAfter(long deliveryNanos) {
+        long millis = PAUSE_PER_DELIVERY * TimeUnit.NANOSECONDS.toMillis(deliveryNanos);
+        intervalMillis = Longs.constrainToRange(millis, INTERVAL_MILLIS, INTERVAL_MILLIS_MAX);
+        loop.schedule(intervalMillis, this::resume);
     }
 
     private synchronized void resume() {

@@ -7,6 +7,7 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -14,14 +15,19 @@ import java.util.function.Predicate;
  * bounded number of users' ephemeral messages. Not thread-safe.
  */
 public final class Thinning implements Predicate<TailMessage> {
-    /** Per second of log time. */
+    /** Per second of log time, or per summary if those are rarer. */
     static final int EPHEMERAL_MAX = 5;
 
     /** The same for one user, so that a user in a loop leaves the rest to others. */
     static final int EPHEMERAL_OF_USER_MAX = 2;
 
     private final Multiset<String> passed = HashMultiset.create(0);
+    private final LongSupplier summaryIntervalMillis;
     private long second;
+
+    public Thinning(LongSupplier summaryIntervalMillis) {
+        this.summaryIntervalMillis = summaryIntervalMillis;
+    }
 
     /** Whether summaries stand in for a stored message. */
     public static boolean omits(TailMessage message) {
@@ -42,7 +48,8 @@ public final class Thinning implements Predicate<TailMessage> {
         if (isOfBackend(body)) {
             return true;
         }
-        if (ephemeral.timeMillis() / 1_000 != second) {
+        if (Math.abs(ephemeral.timeMillis() / 1_000 - second)
+                >= Math.max(1, summaryIntervalMillis.getAsLong() / 1_000)) {
             second = ephemeral.timeMillis() / 1_000;
             passed.clear();
         }

@@ -200,8 +200,8 @@ class SummariserTest {
         assertTrue(ann.take(EPOCH + 1, 3).summary().getOutdated());
     }
 
-    private void deliver() {
-        loop.execute(() -> loop.pause(deliveryMillis));
+    private CompletableFuture<?> deliver() {
+        return CompletableFuture.runAsync(() -> loop.pause(deliveryMillis), loop::execute);
     }
 
     private SummaryCursor viewer(String user) {
