@@ -258,6 +258,11 @@ public final class EdgeSession implements Live {
                 }
             }
             case CONNECTED -> {
+                if (late) {
+                    // The pong may be unread. Disconnects would add their reconnects to the overload.
+                    heard();
+                    readyNanos = now;
+                }
                 tickTransport(now);
                 tickPing(now);
                 credential.tick(now);

@@ -95,6 +95,19 @@ class EdgeSessionTest {
     }
 
     @Test
+    void aStallOfTheNodeDoesNotCountAgainstTheTimeForAPong() {
+        client.open().says(CONNECT).taken();
+        millisToPing();
+
+        loop.pause(20_000);
+        loop.advance(7_000);
+        assertEquals(0, client.code);
+
+        loop.advance(2_000);
+        assertEquals(3012, client.code);
+    }
+
+    @Test
     void anAnswerWithoutAPingIsRefused() {
         client.open().says(CONNECT).says(PONG);
         assertEquals(3501, client.code);
