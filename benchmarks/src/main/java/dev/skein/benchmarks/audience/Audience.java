@@ -21,8 +21,7 @@ public final class Audience implements AutoCloseable {
 
     private static final int OPENING_MAX = 5_000;
 
-    private static final List<String> JVM_FLAGS =
-            List.of("-Xms128m", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    private static final List<String> JVM_FLAGS = List.of("-Xms1g", "-Xmx1g", "-XX:+UseSerialGC");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private record Child(Process process, Writer commands, BufferedReader reports) {}
@@ -68,9 +67,9 @@ public final class Audience implements AutoCloseable {
         tell(child -> "watch " + OPENING_MAX / children.size());
     }
 
-    /** Within the period, each viewer reacts and marks its rooms as read. Some type, and some leave and come back. */
-    public AudienceReport act(Duration period) throws IOException {
-        return tell(child -> "act " + period.toMillis());
+    /** Within the period, a fraction of the viewers react and mark their rooms as read. Some also type, or reload. */
+    public AudienceReport act(Duration period, double fraction) throws IOException {
+        return tell(child -> "act " + period.toMillis() + " " + fraction);
     }
 
     /** New connections avoid this gateway. */

@@ -21,7 +21,7 @@ public final class AudienceMain {
         PrintStream reports = System.out;
         System.setOut(System.err);
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        try (EdgeDialer dialer = new EdgeDialer()) {
+        try (EdgeDialer dialer = new EdgeDialer(System.getProperty("os.name").equals("Linux"))) {
             Fleet fleet = new Fleet(dialer, json.readValue(lines.readLine(), AudiencePlan.class));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] command = line.split(" ", -1);
@@ -37,7 +37,7 @@ public final class AudienceMain {
         switch (command[0]) {
             case "arrive" -> fleet.arrive(Integer.parseInt(command[1]), Integer.parseInt(command[2]));
             case "watch" -> fleet.watch(Integer.parseInt(command[1]));
-            case "act" -> fleet.act(Integer.parseInt(command[1]));
+            case "act" -> fleet.act(Integer.parseInt(command[1]), Double.parseDouble(command[2]));
             case "forget" -> fleet.forgetGateway(command[1]);
             case "stop" -> fleet.stopTiming();
             default -> {}

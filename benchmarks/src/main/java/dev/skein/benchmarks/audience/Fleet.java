@@ -43,37 +43,36 @@ final class Fleet {
         for (int number = first; number < end; number++) {
             viewers.add(new Viewer(this, number, plan.roomsOf(number)));
         }
-        inWindow(ARRIVING_MAX, Viewer::dial);
+        inWindow(viewers.iterator(), ARRIVING_MAX, Viewer::dial);
     }
 
     /** The viewers open their rooms, so many viewers at once. */
     void watch(int atOnce) {
-        inWindow(atOnce, Viewer::watch);
-    }
-
-    private void inWindow(int unsettledMax, Consumer<Viewer> step) {
         aboutToAct += viewers.size();
-        continueWith(viewers.iterator(), unsettledMax, step);
+        inWindow(viewers.iterator(), atOnce, viewer -> {
+            aboutToAct--;
+            viewer.watch();
+        });
     }
 
-    private void continueWith(Iterator<Viewer> rest, int unsettledMax, Consumer<Viewer> step) {
+    private void inWindow(Iterator<Viewer> rest, int unsettledMax, Consumer<Viewer> step) {
         arriving.removeIf(Viewer::isSettled);
         while (rest.hasNext() && arriving.size() < unsettledMax) {
             Viewer viewer = rest.next();
-            aboutToAct--;
             arriving.add(viewer);
             step.accept(viewer);
         }
         if (rest.hasNext()) {
-            later(() -> continueWith(rest, unsettledMax, step), ARRIVAL_POLL_MILLIS);
+            later(() -> inWindow(rest, unsettledMax, step), ARRIVAL_POLL_MILLIS);
         }
     }
 
-    /** Each viewer acts once, at a random moment of a period. */
-    void act(int periodMillis) {
+    /** A fraction of the viewers act once, each at a random moment of a period. */
+    void act(int periodMillis, double fraction) {
         counts.delays.open(System.nanoTime());
-        aboutToAct += viewers.size();
-        for (Viewer viewer : viewers) {
+        List<Viewer> actors = viewers.subList(0, (int) (fraction * viewers.size()));
+        aboutToAct += actors.size();
+        for (Viewer viewer : actors) {
             later(
                     () -> {
                         aboutToAct--;
@@ -96,7 +95,7 @@ final class Fleet {
                     .add(new RoomState(room.transcript.digest(), room.viewers())));
         }
         return new AudienceReport(
-                Math.max(0, viewers.stream().filter(Viewer::isSettled).count() - aboutToAct),
+                viewers.stream().filter(Viewer::isSettled).count() - aboutToAct,
                 counts.bytes,
                 counts.repeats,
                 counts.jumps,

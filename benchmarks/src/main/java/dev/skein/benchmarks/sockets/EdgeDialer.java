@@ -15,8 +15,10 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +30,24 @@ public final class EdgeDialer implements AutoCloseable {
     private static final int ANSWER_BYTES_MAX = 8 << 10;
     private static final int FRAME_BYTES_MAX = 1 << 20;
     private static final int CONNECT_MILLIS = 5_000;
+    private static final int SOURCES = 200;
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("bench-sockets", true), NioIoHandler.newFactory());
+    private final AtomicInteger dialled = new AtomicInteger();
+    private final boolean spreadsSources;
+
+    public EdgeDialer() {
+        this(false);
+    }
+
+    /**
+     * @param spreadsSources whether to connect from many loopback addresses, as only Linux allows. From one address,
+     *     its search for a free port takes milliseconds once a server has 14,000 connections.
+     */
+    public EdgeDialer(boolean spreadsSources) {
+        this.spreadsSources = spreadsSources;
+    }
 
     /**
      * Opens a WebSocket.
@@ -74,12 +91,18 @@ public final class EdgeDialer implements AutoCloseable {
                                         socket);
                     }
                 })
-                .connect(host, port)
+                .connect(new InetSocketAddress(host, port), nextSource())
                 .addListener((ChannelFutureListener) connected -> {
                     if (!connected.isSuccess()) {
                         failed.accept(connected.cause());
                     }
                 });
+    }
+
+    /** Null lets the system choose. */
+    private @Nullable InetSocketAddress nextSource() {
+        int number = dialled.incrementAndGet();
+        return spreadsSources ? new InetSocketAddress("127.0.1." + (1 + number % SOURCES), 0) : null;
     }
 
     private static WebSocketClientProtocolConfig config(String target, @Nullable String protocol) {

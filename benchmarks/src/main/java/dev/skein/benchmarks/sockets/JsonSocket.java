@@ -1,9 +1,10 @@
 package dev.skein.benchmarks.sockets;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler.ClientHandshakeStateEvent;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** A signed-in WebSocket to a gateway that speaks JSON, as client-js does. Runs on its connection's event loop. */
 public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame> {
     private static final ObjectReader REPLIES = new ObjectMapper().readerFor(JsonNode.class);
+
+    /** Thousands of sockets get the same pushes. Real clients would not parse them on the servers' cores. */
+    private static final Cache<ByteBuffer, JsonNode> PUSHES =
+            CacheBuilder.newBuilder().maximumSize(1_000).build();
 
     /** Told on the event loop. */
     public interface Listener {
@@ -94,12 +100,26 @@ public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame
             end(close.statusCode() + " " + close.reasonText());
         } else if (frame instanceof TextWebSocketFrame) {
             listener.received(frame.content().readableBytes());
-            try (MappingIterator<JsonNode> replies = REPLIES.readValues(ByteBufUtil.getBytes(frame.content()))) {
-                while (!ended && replies.hasNextValue()) {
-                    take(replies.nextValue());
+            byte[] text = ByteBufUtil.getBytes(frame.content());
+            for (int start = 0, end; start < text.length && !ended; start = end + 1) {
+                end = start;
+                while (end < text.length && text[end] != '\n') {
+                    end++;
                 }
+                take(parse(ByteBuffer.wrap(text, start, end - start)));
             }
         }
+    }
+
+    private static JsonNode parse(ByteBuffer line) throws IOException {
+        JsonNode reply = PUSHES.getIfPresent(line);
+        if (reply == null) {
+            reply = REPLIES.readValue(line.array(), line.position(), line.remaining());
+            if (!reply.has("id")) {
+                PUSHES.put(line, reply);
+            }
+        }
+        return reply;
     }
 
     private void take(JsonNode reply) {

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.workload;
 
-import com.google.common.collect.Comparators;
 import dev.skein.benchmarks.audience.Audience;
 import dev.skein.benchmarks.audience.AudiencePlan;
 import dev.skein.benchmarks.audience.AudienceReport;
@@ -34,9 +33,6 @@ final class AudienceRun implements AutoCloseable {
     private static final Duration PROGRESS = Duration.ofSeconds(10);
     private static final String READS = "skein_deliver_replica_reads_total";
 
-    /** A larger audience acts over a longer period. Each viewer costs the servers two writes. */
-    private static final int ACTING_PER_SECOND_MAX = 500;
-
     private static final double MICROS = 1e6;
 
     private final RunningTarget target;
@@ -45,11 +41,12 @@ final class AudienceRun implements AutoCloseable {
     private final GatewayPool pool;
     private final Tokens tokens = new Tokens(UUID.randomUUID().toString());
     private String note = "";
+    private long shownNanos = System.nanoTime();
 
     AudienceRun(RunningTarget target, Shape shape, Settings settings) {
         this.target = target;
         this.shape = shape;
-        period = Comparators.max(settings.measure(), Duration.ofSeconds(shape.subscribers() / ACTING_PER_SECOND_MAX));
+        period = settings.measure();
         pool = ((RunningGateways) target).newGatewayPool(Limits.SESSIONS_MAX);
     }
 
@@ -95,8 +92,12 @@ final class AudienceRun implements AutoCloseable {
 
     private Figures act(Audience audience, RoomWriters writers) throws IOException {
         double cpu = cpuSeconds();
-        long bytes = audience.act(period).bytes();
-        writers.write(period, Collections.max(audience.viewersByRoom().values()));
+        double acting = Math.min(1, shape.ratePerSecond() * period.toMillis() / 1e3 / viewers());
+        long bytes = audience.act(period, acting).bytes();
+        writers.write(
+                period,
+                Collections.max(audience.viewersByRoom().values()),
+                () -> showProgress("acting", audience::report));
         await("reactions and markers", audience::report, this::isSettled);
         AudienceReport report = audience.stopTiming();
         return Figures.none()
@@ -131,26 +132,28 @@ final class AudienceRun implements AutoCloseable {
     private AudienceReport await(String what, Question question, Predicate<AudienceReport> done) throws IOException {
         long start = System.nanoTime();
         double secondsMax = 120 + viewers() / 100.0;
-        for (long logged = 0; ; Measuring.letPass(Duration.ofMillis(50 + viewers() / 50))) {
+        for (; ; Measuring.letPass(Duration.ofMillis(50 + viewers() / 50))) {
             AudienceReport report = question.ask();
             if (done.test(report)) {
                 return report;
+            } else if (secondsSince(start) > secondsMax) {
+                throw new IOException(describe(what, report));
             }
-            String state = "%s: %,d of %,d viewers settled, %,d disconnects, %,d jumps; last problem: %s"
-                    .formatted(
-                            what,
-                            report.settled(),
-                            viewers(),
-                            report.disconnects(),
-                            report.jumps(),
-                            report.lastProblem());
-            if (secondsSince(start) > secondsMax) {
-                throw new IOException(state);
-            } else if (secondsSince(start) / PROGRESS.toSeconds() >= logged + 1) {
-                logged++;
-                System.err.println("           " + state);
-            }
+            showProgress(what, () -> report);
         }
+    }
+
+    private void showProgress(String what, Question question) throws IOException {
+        if (secondsSince(shownNanos) >= PROGRESS.toSeconds()) {
+            shownNanos = System.nanoTime();
+            System.err.println("           " + describe(what, question.ask()));
+        }
+    }
+
+    private String describe(String what, AudienceReport report) {
+        return "%s: %,d of %,d viewers settled, %,d disconnects, %,d jumps; last problem: %s"
+                .formatted(
+                        what, report.settled(), viewers(), report.disconnects(), report.jumps(), report.lastProblem());
     }
 
     private boolean isSettled(AudienceReport report) {

@@ -8,6 +8,9 @@ import java.util.List;
 /** What a crowd costs: viewers of one room, and users with 20 rooms each, at two sizes. */
 final class Audiences implements OwnWorkload {
 
+    /** At most so many viewers act per second, unless {@code --rate} says otherwise. Each costs two writes a room. */
+    private static final int ACTING = 500;
+
     @Override
     public String name() {
         return "audience";
@@ -21,10 +24,10 @@ final class Audiences implements OwnWorkload {
     @Override
     public List<Shape> shapes() {
         return List.of(
-                new Shape(100, 4, 1, 500),
-                new Shape(100, 4, 1, 5_000),
-                new Shape(100, 4, 100, 100),
-                new Shape(100, 4, 1_000, 1_000));
+                new Shape(100, 4, 1, 500).withRate(ACTING),
+                new Shape(100, 4, 1, 5_000).withRate(ACTING),
+                new Shape(100, 4, 100, 100).withRate(ACTING),
+                new Shape(100, 4, 1_000, 1_000).withRate(ACTING));
     }
 
     @Override

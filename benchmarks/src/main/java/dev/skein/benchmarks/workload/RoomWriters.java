@@ -57,13 +57,18 @@ final class RoomWriters implements AutoCloseable {
         return rooms;
     }
 
+    interface Progress {
+        void report() throws IOException;
+    }
+
     /** Writes to the rooms in turn, for a period. */
-    void write(Duration period, long viewersOfRoom) throws IOException {
+    void write(Duration period, long viewersOfRoom, Progress afterEach) throws IOException {
         double perSecond = Math.min(MESSAGES_PER_SECOND_MAX, DELIVERIES_PER_SECOND / viewersOfRoom);
         long messages = Math.max(1, Math.round(perSecond * period.toMillis() / 1_000));
         for (long i = 0; i < messages; i++) {
             client.blocking().publish(rooms.get(written++ % rooms.size()), message());
             Measuring.letPass(period.dividedBy(messages));
+            afterEach.report();
         }
     }
 
