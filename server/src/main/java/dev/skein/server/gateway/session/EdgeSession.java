@@ -117,12 +117,10 @@ public final class EdgeSession implements Live {
 
     private final class ConnectionOwner implements ClientConnection.Owner, IncomingCommands.Session {
 
-        /** What a client has sent in the hope of being let in goes with the refusal. */
         @Override
-        public boolean handle(Command command) {
+        public void handle(Command command) {
             heard();
             EdgeSession.this.handle(command);
-            return state != State.REFUSED;
         }
 
         @Override
@@ -483,6 +481,8 @@ public final class EdgeSession implements Live {
     /** The client may not come in. */
     private void refuseConnect(int commandId, dev.skein.proto.edge.v1.Error error) {
         state = State.REFUSED;
+        // The client has sent these before it could know of the refusal.
+        commands.dropWaiting();
         early.clear();
         served.close();
         channels.closeAll();

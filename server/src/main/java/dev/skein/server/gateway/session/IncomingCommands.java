@@ -26,8 +26,7 @@ final class IncomingCommands {
     /** Takes the commands. */
     interface Session {
 
-        /** Returns false if the rest of the frame is to be dropped. */
-        boolean handle(Command command);
+        void handle(Command command);
 
         void close(Farewell farewell);
     }
@@ -65,10 +64,15 @@ final class IncomingCommands {
         }
     }
 
-    /** Drops what waits. The socket is read again, to notice its end. */
+    /** Takes no more frames. The socket is read again, to notice its end. */
     void close() {
         closed = true;
+        dropWaiting();
+    }
+
+    void dropWaiting() {
         frames.clear();
+        waitingBytes = 0;
         commands = Collections.emptyIterator();
         resume();
     }
@@ -100,8 +104,8 @@ final class IncomingCommands {
             waitingBytes -= frame.length + FRAME_OVERHEAD_BYTES;
             commands = transport.codec().decode(frame).iterator();
         }
-        if (commands.hasNext() && !session.handle(commands.next())) {
-            commands = Collections.emptyIterator();
+        if (commands.hasNext()) {
+            session.handle(commands.next());
         }
     }
 

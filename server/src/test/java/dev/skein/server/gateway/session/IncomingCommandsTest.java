@@ -83,13 +83,15 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Test
-    void aRefusalDropsOnlyTheRestOfItsFrame() {
+    void aRefusalDropsWhatWaitsButNoLaterFrame() {
         receive("{\"id\":" + REFUSED + "}\n{\"id\":2}");
         receive("{\"id\":3}");
-
         slices.run();
 
-        assertEquals(List.of(REFUSED, 3), handled);
+        receive("{\"id\":4}");
+        slices.run();
+
+        assertEquals(List.of(REFUSED, 4), handled);
     }
 
     @Test
@@ -107,12 +109,14 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Override
-    public boolean handle(Command command) {
+    public void handle(Command command) {
         if (command.getId() == BROKEN) {
             throw new IllegalStateException("a defect");
         }
         handled.add(command.getId());
-        return command.getId() != REFUSED;
+        if (command.getId() == REFUSED) {
+            commands.dropWaiting();
+        }
     }
 
     @Override
