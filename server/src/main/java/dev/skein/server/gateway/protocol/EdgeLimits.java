@@ -41,8 +41,14 @@ public final class EdgeLimits {
      */
     public static final int WAITING_BYTES_MAX = 256 << 10;
 
-    /** Commands from HTTP requests that wait for their user's time slice. Reached: 3013. */
-    public static final int UNPAUSED_BYTES_MAX = 1 << 20;
+    /** Commands of a WebSocket that wait for their user's time slice. Reached: the socket is not read. */
+    public static final int BACKLOG_BYTES_TO_PAUSE = 8 << 10;
+
+    /** The same of any session. Reached: 3013. */
+    public static final int BACKLOG_BYTES_MAX = 1 << 20;
+
+    /** The same of all of a user's sessions on a node, with the memory of decoded commands. Reached: 3013. */
+    public static final int USER_BACKLOG_BYTES_MAX = 16 << 20;
 
     /** Unanswered reads among them, each of which may be a long answer. Reached: error 111. */
     public static final int READS_IN_FLIGHT_MAX = 8;

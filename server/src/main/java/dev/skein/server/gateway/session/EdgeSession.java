@@ -112,10 +112,21 @@ public final class EdgeSession implements Live {
             EdgeParts parts,
             Audience<EdgeSession> audience,
             PushCaches pushes,
+            CommandBacklogs backlogs,
             SessionRegistry registry,
             Consumer<Live> ended) {}
 
     private final class ConnectionOwner implements ClientConnection.Owner, IncomingCommands.Session {
+
+        @Override
+        public long share() {
+            return Caller.shareOf(credential.caller());
+        }
+
+        @Override
+        public void runInSlice(Runnable work) {
+            parts.runInSlice(loop, share(), work);
+        }
 
         @Override
         public void handle(Command command) {
@@ -179,8 +190,7 @@ public final class EdgeSession implements Live {
         this.openedNanos = parts.time().nanoTime();
         this.readyNanos = openedNanos;
         this.starts = new StartPace(parts.subscriptionsMax(), openedNanos);
-        this.commands = new IncomingCommands(
-                transport, work -> parts.runInSlice(loop, Caller.shareOf(credential.caller()), work), owner);
+        this.commands = new IncomingCommands(transport, shared.backlogs(), owner);
         this.frames = new FirstFrames(loop, parts.time(), waitingMax(), commands::received);
     }
 
@@ -237,9 +247,11 @@ public final class EdgeSession implements Live {
         channels.go();
     }
 
-    /** The connection is gone. */
+    /** The connection is gone. Clients send their last messages without waiting, so what has arrived still runs. */
     public void gone() {
-        end();
+        if (!commands.afterWaiting(() -> loop.execute(this::end))) {
+            end();
+        }
     }
 
     @Override

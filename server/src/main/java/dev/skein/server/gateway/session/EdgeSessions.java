@@ -60,7 +60,8 @@ public final class EdgeSessions implements GatewayCalls {
             Hooks hooks,
             int subscriptionsMax) {
         parts = new EdgeParts(messaging, access, audit, hooks, subscriptionsMax);
-        shared = new EdgeSession.Shared(parts, audience, new PushCaches(), messaging.sessions(), this::ended);
+        shared = new EdgeSession.Shared(
+                parts, audience, new PushCaches(), new CommandBacklogs(), messaging.sessions(), this::ended);
         registry = messaging.sessions();
         open = registry.newGroup(SWEEP_MILLIS);
         messaging.parts().metrics().gauge("edge.sessions", () -> open::count);

@@ -1,14 +1,15 @@
 package dev.skein.server.gateway.session;
 
 import dev.skein.proto.edge.v1.Command;
+import dev.skein.server.access.Caller;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +24,17 @@ final class IncomingCommands {
     /** What a waiting frame costs beside its bytes, so that tiny ones are bounded too. */
     private static final int FRAME_OVERHEAD_BYTES = 64;
 
+    /** The memory of a decoded command, beside its bytes in the frame. */
+    private static final int COMMAND_OVERHEAD_BYTES = 256;
+
     /** Takes the commands. */
     interface Session {
+
+        /** Identifies the user; it changes when the client signs in. */
+        long share();
+
+        /** Runs work in the user's time slice. */
+        void runInSlice(Runnable work);
 
         void handle(Command command);
 
@@ -32,18 +42,25 @@ final class IncomingCommands {
     }
 
     private final Transport transport;
-    private final Executor slices;
+    private final CommandBacklogs backlogs;
     private final Session session;
     private final Queue<byte[]> frames = new ArrayDeque<>(1);
     private Iterator<Command> commands = Collections.emptyIterator();
-    private int waitingBytes;
+    private Runnable afterWaiting = () -> {};
+    private int frameBytes;
+
+    /** Of the frame whose commands are running. */
+    private long decodedBytes;
+
+    private long chargedShare;
+    private long chargedBytes;
     private boolean stepping;
     private boolean paused;
     private boolean closed;
 
-    IncomingCommands(Transport transport, Executor slices, Session session) {
+    IncomingCommands(Transport transport, CommandBacklogs backlogs, Session session) {
         this.transport = transport;
-        this.slices = slices;
+        this.backlogs = backlogs;
         this.session = session;
     }
 
@@ -52,16 +69,24 @@ final class IncomingCommands {
             return;
         }
         frames.add(frame);
-        waitingBytes += frame.length + FRAME_OVERHEAD_BYTES;
+        frameBytes += frame.length + FRAME_OVERHEAD_BYTES;
         if (!stepping) {
             stepping = true;
-            slices.execute(this::step);
-        } else if (!paused && waitingBytes > EdgeLimits.WAITING_BYTES_MAX) {
-            paused = transport.pauseReading(true);
-            if (!paused && waitingBytes > EdgeLimits.UNPAUSED_BYTES_MAX) {
-                session.close(Farewell.TOO_MANY_REQUESTS);
-            }
+            session.runInSlice(this::step);
         }
+        limit();
+        if (!paused && frameBytes + decodedBytes > EdgeLimits.BACKLOG_BYTES_TO_PAUSE) {
+            paused = true;
+            transport.pauseReading(true);
+        }
+    }
+
+    /** Returns false if no command waits. Otherwise the action runs after the last one. */
+    boolean afterWaiting(Runnable action) {
+        if (stepping) {
+            afterWaiting = action;
+        }
+        return stepping;
     }
 
     /** Takes no more frames. The socket is read again, to notice its end. */
@@ -72,8 +97,9 @@ final class IncomingCommands {
 
     void dropWaiting() {
         frames.clear();
-        waitingBytes = 0;
-        commands = Collections.emptyIterator();
+        frameBytes = 0;
+        endFrame();
+        limit();
         resume();
     }
 
@@ -89,23 +115,48 @@ final class IncomingCommands {
             log.error("a client's command failed", defect);
             session.close(Farewell.INTERNAL);
         }
+        if (!commands.hasNext()) {
+            endFrame();
+        }
+        limit();
         stepping = commands.hasNext() || !frames.isEmpty();
         if (stepping) {
-            slices.execute(this::step);
+            session.runInSlice(this::step);
         } else {
-            commands = Collections.emptyIterator();
             resume();
+            afterWaiting.run();
         }
     }
 
     private void runNext() throws BadFrameException {
         if (!commands.hasNext() && !frames.isEmpty()) {
             byte[] frame = frames.remove();
-            waitingBytes -= frame.length + FRAME_OVERHEAD_BYTES;
-            commands = transport.codec().decode(frame).iterator();
+            frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
+            List<Command> decoded = transport.codec().decode(frame);
+            decodedBytes = frame.length + (long) decoded.size() * COMMAND_OVERHEAD_BYTES;
+            commands = decoded.iterator();
         }
         if (commands.hasNext()) {
             session.handle(commands.next());
+        }
+    }
+
+    private void endFrame() {
+        commands = Collections.emptyIterator();
+        decodedBytes = 0;
+    }
+
+    /** A pause is no bound: HTTP requests ignore it, and Netty reads a socket that its peer has closed to the end. */
+    private void limit() {
+        if (session.share() != chargedShare) {
+            backlogs.add(chargedShare, -chargedBytes);
+            chargedShare = session.share();
+            chargedBytes = 0;
+        }
+        long more = chargedShare == Caller.SERVICE_SHARE ? 0 : frameBytes + decodedBytes - chargedBytes;
+        chargedBytes += more;
+        if (!backlogs.add(chargedShare, more) || frameBytes > EdgeLimits.BACKLOG_BYTES_MAX) {
+            session.close(Farewell.TOO_MANY_REQUESTS);
         }
     }
 

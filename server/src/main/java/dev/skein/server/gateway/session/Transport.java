@@ -32,10 +32,8 @@ public interface Transport {
         work.run();
     }
 
-    /** Stops or resumes reading commands. Returns false if it cannot, because they come by other connections. */
-    default boolean pauseReading(boolean paused) {
-        return false;
-    }
+    /** Stops or resumes reading commands. No effect if they come by other connections. */
+    default void pauseReading(boolean paused) {}
 
     /** Whether commands come by other connections, so that the client has to be told whereto. */
     boolean isEmulated();

@@ -13,6 +13,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
@@ -229,9 +230,21 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     }
 
     @Override
-    public boolean pauseReading(boolean paused) {
+    public void pauseReading(boolean paused) {
+        if (paused && connection.pipeline().get(ReadGate.class) == null) {
+            connection.pipeline().addFirst(new ReadGate());
+        }
         connection.config().setAutoRead(!paused);
-        return true;
+    }
+
+    /** Netty's decoders go on reading by themselves while a message is incomplete, also during a pause. */
+    private static final class ReadGate extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (context.channel().config().isAutoRead()) {
+                context.read();
+            }
+        }
     }
 
     @Override

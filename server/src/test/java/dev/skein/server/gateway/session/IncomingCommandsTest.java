@@ -17,15 +17,16 @@ import org.junit.jupiter.api.Test;
 
 class IncomingCommandsTest implements Transport, IncomingCommands.Session {
 
+    private static final long EVE = 1;
     private static final int REFUSED = 13;
     private static final int BROKEN = 66;
     private static final String LARGE = "{\"id\":1}" + " ".repeat(60_000);
 
     private final ManualLoop slices = new ManualLoop();
-    private final IncomingCommands commands = new IncomingCommands(this, slices::execute, this);
+    private final CommandBacklogs backlogs = new CommandBacklogs();
+    private final IncomingCommands commands = new IncomingCommands(this, backlogs, this);
     private final List<Integer> handled = new ArrayList<>();
     private final List<Farewell> farewells = new ArrayList<>();
-    private boolean emulated;
     private boolean paused;
 
     @Test
@@ -41,23 +42,21 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
 
     @Test
     void aSocketIsNotReadWhileTooMuchWaits() {
-        for (int i = 0; i < 5; i++) {
-            assertFalse(paused);
-            receive(LARGE);
-        }
+        receive("{\"id\":1}");
+        assertFalse(paused);
+        receive(LARGE);
         assertTrue(paused);
 
         slices.run();
 
         assertFalse(paused);
-        assertEquals(5, handled.size());
+        assertEquals(2, handled.size());
         assertEquals(List.of(), farewells);
     }
 
     @Test
-    void aSessionThatCannotBePausedEndsAtItsLimit() {
-        emulated = true;
-        for (int i = 0; i < EdgeLimits.UNPAUSED_BYTES_MAX / LARGE.length(); i++) {
+    void aSessionThatIgnoresThePauseEndsAtItsLimit() {
+        for (int i = 0; i < EdgeLimits.BACKLOG_BYTES_MAX / LARGE.length(); i++) {
             receive(LARGE);
         }
         assertEquals(List.of(), farewells);
@@ -95,6 +94,31 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Test
+    void decodedCommandsCountAgainstTheLimitOfAllTheUsersSessions() {
+        int ofOtherSessions = EdgeLimits.USER_BACKLOG_BYTES_MAX - 100_000;
+        assertTrue(backlogs.add(EVE, ofOtherSessions));
+        receive("{}".repeat(1_000));
+        assertEquals(List.of(), farewells);
+
+        slices.runOnePass();
+
+        assertEquals(List.of(Farewell.TOO_MANY_REQUESTS), farewells);
+        assertTrue(backlogs.add(EVE, 100_000));
+        assertFalse(backlogs.add(EVE, 1));
+    }
+
+    @Test
+    void theEndOfTheConnectionWaitsForItsCommands() {
+        assertFalse(commands.afterWaiting(() -> handled.add(-1)));
+        receive("{\"id\":1}\n{\"id\":2}");
+
+        assertTrue(commands.afterWaiting(() -> handled.add(0)));
+        slices.run();
+
+        assertEquals(List.of(1, 2, 0), handled);
+    }
+
+    @Test
     void aDefectEndsTheSession() {
         receive("{\"id\":" + BROKEN + "}\n{\"id\":2}");
 
@@ -126,9 +150,18 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Override
-    public boolean pauseReading(boolean pause) {
-        paused = pause && !emulated;
-        return !emulated;
+    public void pauseReading(boolean pause) {
+        paused = pause;
+    }
+
+    @Override
+    public long share() {
+        return EVE;
+    }
+
+    @Override
+    public void runInSlice(Runnable work) {
+        slices.execute(work);
     }
 
     @Override
@@ -153,6 +186,6 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
 
     @Override
     public boolean isEmulated() {
-        return emulated;
+        return false;
     }
 }
