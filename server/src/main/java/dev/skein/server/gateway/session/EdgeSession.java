@@ -249,8 +249,17 @@ public final class EdgeSession implements Live {
 
     /** The connection is gone. Clients send their last messages without waiting, so what has arrived still runs. */
     public void gone() {
-        if (!commands.afterWaiting(() -> loop.execute(this::end))) {
+        if (!commands.afterWaiting(this::endAfterPublishes)) {
+            endAfterPublishes();
+        }
+    }
+
+    /** A user's publish is proposed by a task of its own, which may still be in the loop's queue. */
+    private void endAfterPublishes() {
+        if (asking.isIdle()) {
             end();
+        } else {
+            loop.execute(this::end);
         }
     }
 
