@@ -47,7 +47,7 @@ public final class EdgeLimits {
     /** The same of any session. Reached: 3013. */
     public static final int BACKLOG_BYTES_MAX = 1 << 20;
 
-    /** The same of all of a user's sessions on a node, with the memory of decoded commands. Reached: 3013. */
+    /** The same of all of a user's sessions on a node. Reached: 3013. */
     public static final int USER_BACKLOG_BYTES_MAX = 16 << 20;
 
     /** Unanswered reads among them, each of which may be a long answer. Reached: error 111. */

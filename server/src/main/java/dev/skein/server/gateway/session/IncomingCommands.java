@@ -8,14 +8,13 @@ import dev.skein.server.gateway.protocol.Farewell;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes a session's frames, and runs their commands one by one in the user's time slices. A client that sends faster
- * than that gets backpressure: its socket is not read. Owned by the session's loop.
+ * Runs a session's frames one by one in the user's time slices. A client that sends faster than that gets backpressure:
+ * its socket is not read. Only bytes wait, because decoded commands can be many times larger. Owned by the loop.
  */
 final class IncomingCommands {
 
@@ -23,9 +22,6 @@ final class IncomingCommands {
 
     /** What a waiting frame costs beside its bytes, so that tiny ones are bounded too. */
     private static final int FRAME_OVERHEAD_BYTES = 64;
-
-    /** The memory of a decoded command, beside its bytes in the frame. */
-    private static final int COMMAND_OVERHEAD_BYTES = 256;
 
     /** Takes the commands. */
     interface Session {
@@ -48,10 +44,6 @@ final class IncomingCommands {
     private Iterator<Command> commands = Collections.emptyIterator();
     private Runnable afterWaiting = () -> {};
     private int frameBytes;
-
-    /** Of the frame whose commands are running. */
-    private long decodedBytes;
-
     private long chargedShare;
     private long chargedBytes;
     private boolean stepping;
@@ -75,9 +67,8 @@ final class IncomingCommands {
             session.runInSlice(this::step);
         }
         limit();
-        if (!paused && frameBytes + decodedBytes > EdgeLimits.BACKLOG_BYTES_TO_PAUSE) {
-            paused = true;
-            transport.pauseReading(true);
+        if (frameBytes > EdgeLimits.BACKLOG_BYTES_TO_PAUSE) {
+            pause(true);
         }
     }
 
@@ -89,7 +80,7 @@ final class IncomingCommands {
         return stepping;
     }
 
-    /** Takes no more frames. The socket is read again, to notice its end. */
+    /** Takes no more frames. A paused socket stays so, until the transport closes it. */
     void close() {
         closed = true;
         dropWaiting();
@@ -98,9 +89,8 @@ final class IncomingCommands {
     void dropWaiting() {
         frames.clear();
         frameBytes = 0;
-        endFrame();
+        commands = Collections.emptyIterator();
         limit();
-        resume();
     }
 
     private void step() {
@@ -115,35 +105,26 @@ final class IncomingCommands {
             log.error("a client's command failed", defect);
             session.close(Farewell.INTERNAL);
         }
-        if (!commands.hasNext()) {
-            endFrame();
-        }
+        commands = Collections.emptyIterator();
         limit();
-        stepping = commands.hasNext() || !frames.isEmpty();
+        stepping = !frames.isEmpty();
         if (stepping) {
             session.runInSlice(this::step);
         } else {
-            resume();
+            pause(false);
             afterWaiting.run();
         }
     }
 
     private void runNext() throws BadFrameException {
-        if (!commands.hasNext() && !frames.isEmpty()) {
-            byte[] frame = frames.remove();
+        byte[] frame = frames.poll();
+        if (frame != null) {
             frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
-            List<Command> decoded = transport.codec().decode(frame);
-            decodedBytes = frame.length + (long) decoded.size() * COMMAND_OVERHEAD_BYTES;
-            commands = decoded.iterator();
+            commands = transport.codec().decode(frame).iterator();
         }
-        if (commands.hasNext()) {
+        while (commands.hasNext()) {
             session.handle(commands.next());
         }
-    }
-
-    private void endFrame() {
-        commands = Collections.emptyIterator();
-        decodedBytes = 0;
     }
 
     /** A pause is no bound: HTTP requests ignore it, and Netty reads a socket that its peer has closed to the end. */
@@ -153,17 +134,18 @@ final class IncomingCommands {
             chargedShare = session.share();
             chargedBytes = 0;
         }
-        long more = chargedShare == Caller.SERVICE_SHARE ? 0 : frameBytes + decodedBytes - chargedBytes;
+        long more = chargedShare == Caller.SERVICE_SHARE ? 0 : frameBytes - chargedBytes;
         chargedBytes += more;
         if (!backlogs.add(chargedShare, more) || frameBytes > EdgeLimits.BACKLOG_BYTES_MAX) {
+            pause(true);
             session.close(Farewell.TOO_MANY_REQUESTS);
         }
     }
 
-    private void resume() {
-        if (paused) {
-            paused = false;
-            transport.pauseReading(false);
+    private void pause(boolean wanted) {
+        if (paused != wanted && !closed) {
+            paused = wanted;
+            transport.pauseReading(wanted);
         }
     }
 }

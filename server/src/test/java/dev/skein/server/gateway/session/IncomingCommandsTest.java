@@ -30,12 +30,12 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     private boolean paused;
 
     @Test
-    void theCommandsOfAFrameRunOneAtATimeAndInOrder() {
+    void framesRunOneAtATimeAndInOrder() {
         receive("{\"id\":1}\n{\"id\":2}");
         receive("{\"id\":3}");
 
         slices.runOnePass();
-        assertEquals(List.of(1), handled);
+        assertEquals(List.of(1, 2), handled);
         slices.run();
         assertEquals(List.of(1, 2, 3), handled);
     }
@@ -67,7 +67,7 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Test
-    void aMalformedFrameEndsTheSessionAndItsPause() {
+    void aMalformedFrameEndsTheSession() {
         receive("{\"id\":1}");
         receive("[]");
         for (int i = 0; i < 5; i++) {
@@ -78,7 +78,6 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
 
         assertEquals(List.of(1), handled);
         assertEquals(List.of(Farewell.BAD_REQUEST), farewells);
-        assertFalse(paused);
     }
 
     @Test
@@ -94,14 +93,16 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Test
-    void decodedCommandsCountAgainstTheLimitOfAllTheUsersSessions() {
+    void allSessionsOfAUserShareALimit() {
         int ofOtherSessions = EdgeLimits.USER_BACKLOG_BYTES_MAX - 100_000;
         assertTrue(backlogs.add(EVE, ofOtherSessions));
-        receive("{}".repeat(1_000));
+        receive(LARGE);
         assertEquals(List.of(), farewells);
 
-        slices.runOnePass();
+        receive(LARGE);
+        slices.run();
 
+        assertTrue(paused);
         assertEquals(List.of(Farewell.TOO_MANY_REQUESTS), farewells);
         assertTrue(backlogs.add(EVE, 100_000));
         assertFalse(backlogs.add(EVE, 1));
