@@ -56,7 +56,9 @@ public final class TimeSlices {
     public void run(long share, Runnable work) {
         User present = users.get(share);
         boolean nested = present != null && present.running;
-        if (!scheduled && !nested && time.nanoTime() - roundStartNanos > ROUND_PER_SLICE * SLICE_NANOS_MIN) {
+        // Work that overruns its slice must not end the round by its own length.
+        long used = Math.max(SLICE_NANOS_MIN, present == null ? 0 : present.usedNanos);
+        if (!scheduled && !nested && time.nanoTime() - roundStartNanos > ROUND_PER_SLICE * used) {
             beginRound(SLICE_NANOS_MIN);
         }
         User user = users.computeIfAbsent(share, first -> new User(share == exempt));

@@ -60,6 +60,15 @@ class TimeSlicesTest {
     }
 
     @Test
+    void workThatOverrunsItsSliceDoesNotEarnTheNextOne() {
+        slices.run(ANN, () -> clock.pause(20));
+
+        submit(ANN, "next");
+
+        assertEquals(List.of(), done);
+    }
+
+    @Test
     void servicesNeverWait() {
         submit(SERVICE, "s1", "s2", "s3");
 
