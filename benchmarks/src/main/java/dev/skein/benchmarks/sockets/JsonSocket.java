@@ -106,15 +106,16 @@ public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame
                 while (end < text.length && text[end] != '\n') {
                     end++;
                 }
-                take(parse(ByteBuffer.wrap(text, start, end - start)));
+                take(parse(text, start, end - start));
             }
         }
     }
 
-    private static JsonNode parse(ByteBuffer line) throws IOException {
+    private static JsonNode parse(byte[] text, int start, int length) throws IOException {
+        ByteBuffer line = ByteBuffer.wrap(text, start, length);
         JsonNode reply = PUSHES.getIfPresent(line);
         if (reply == null) {
-            reply = REPLIES.readValue(line.array(), line.position(), line.remaining());
+            reply = REPLIES.readValue(text, start, length);
             if (!reply.has("id")) {
                 PUSHES.put(line, reply);
             }

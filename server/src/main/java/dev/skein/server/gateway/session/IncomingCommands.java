@@ -99,7 +99,7 @@ final class IncomingCommands {
         } catch (BadFrameException malformed) {
             session.close(
                     malformed.exceedsLimit()
-                            ? Farewell.BAD_REQUEST.because(malformed.getMessage())
+                            ? Farewell.BAD_REQUEST.because(String.valueOf(malformed.getMessage()))
                             : Farewell.BAD_REQUEST);
         } catch (RuntimeException defect) {
             log.error("a client's command failed", defect);
