@@ -1,0 +1,36 @@
+package dev.skein.server.gateway.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.loopback.ManualLoop;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import org.junit.jupiter.api.Test;
+
+class WebSocketTransportTest {
+
+    private int reads;
+
+    private final EmbeddedChannel connection = new EmbeddedChannel(new WebSocketFrameAggregator(100)) {
+        @Override
+        protected void doBeginRead() {
+            reads++;
+        }
+    };
+
+    @Test
+    void anIncompleteMessageDoesNotEndAPause() {
+        WebSocketTransport transport = new WebSocketTransport(connection, Codecs.JSON, new ManualLoop(), false);
+        transport.pauseReading(true);
+        reads = 0;
+
+        connection.writeInbound(new TextWebSocketFrame(false, 0, Unpooled.wrappedBuffer(new byte[] {'{'})));
+        assertEquals(0, reads);
+
+        transport.pauseReading(false);
+        assertEquals(1, reads);
+    }
+}
