@@ -110,6 +110,13 @@ final class EdgeClient implements AutoCloseable {
         return await(pushes, push -> push.has(kind));
     }
 
+    /** Sends a close frame behind what was sent so far. */
+    void leave() {
+        socket.sendClose(WebSocket.NORMAL_CLOSURE, "")
+                .orTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
     int closeCode() {
         return closed.orTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS).join();
     }

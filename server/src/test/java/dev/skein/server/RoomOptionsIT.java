@@ -222,6 +222,24 @@ class RoomOptionsIT {
     }
 
     @Test
+    void publishesThatWaitForATimeSliceAreStoredAfterTheClientHasClosed() {
+        create("last", "");
+        EdgeClient eve = connect("eve", cluster.gateway);
+        String pings = IntStream.range(100, 1_100)
+                .mapToObj(id -> json("{'id':" + id + ",'rpc':{'method':'skein.ping'}}"))
+                .collect(Collectors.joining("\n"));
+        List<String> rooms = List.of("a", "b", "c");
+        for (int i = 0; i < 10; i++) {
+            eve.send(pings);
+        }
+        rooms.forEach(room -> eve.send(json("{'id':2,'publish':{'channel':'last:" + room + "','data':1}}")));
+        eve.leave();
+
+        EdgeClient bob = connect("bob", cluster.gateway);
+        rooms.forEach(room -> eventually(() -> assertEquals(1, stored(bob, room))));
+    }
+
+    @Test
     void compactionWaitsForAGroupThatIsBehind() {
         create("compact", "compact_after_ms: 1");
         cluster.publish("compact:a", "1");
