@@ -240,6 +240,22 @@ class RoomOptionsIT {
     }
 
     @Test
+    void publishesRightAfterConnectingAreStoredAfterTheClientHasClosed() {
+        EdgeClient bob = connect(AccessCluster.token("users", "bob"), cluster.gateway);
+        for (String each : List.of("chat", "hooked")) {
+            namespace = each;
+            EdgeClient eve = connect("eve", cluster.gateway);
+            List<String> rooms =
+                    IntStream.range(0, 100).mapToObj(i -> "last" + i).toList();
+            rooms.forEach(
+                    room -> eve.send(json("{'id':2,'publish':{'channel':'" + each + ":" + room + "','data':1}}")));
+            eve.leave();
+
+            rooms.forEach(room -> eventually(() -> assertEquals(1, stored(bob, room))));
+        }
+    }
+
+    @Test
     void compactionWaitsForAGroupThatIsBehind() {
         create("compact", "compact_after_ms: 1");
         cluster.publish("compact:a", "1");

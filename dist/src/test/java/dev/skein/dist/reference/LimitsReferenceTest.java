@@ -31,6 +31,7 @@ class LimitsReferenceTest {
             "EdgeLimits.REFRESH_AHEAD_MILLIS_MAX",
             "EdgeLimits.LEAVE_TRIES_MAX",
             "EdgeLimits.LEAVE_TRY_MILLIS",
+            "EdgeLimits.LINGER_TRY_MILLIS",
             "EdgeLimits.CLOSE_WAIT_SECONDS",
             "EdgeLimits.READS_MAX");
 

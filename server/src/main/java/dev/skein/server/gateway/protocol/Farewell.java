@@ -14,6 +14,8 @@ public record Farewell(int code, String reason) {
     /** What fits into the frame that closes a WebSocket. */
     public static final int REASON_BYTES_MAX = 123;
 
+    public static final Farewell TOO_BIG =
+            new Farewell(1009, "message size limit: " + EdgeLimits.FRAME_BYTES_MAX + " bytes");
     public static final Farewell SHUTDOWN = new Farewell(3001, "shutdown");
     public static final Farewell INTERNAL = new Farewell(3004, "internal server error");
     public static final Farewell EXPIRED = new Farewell(3005, "connection expired");

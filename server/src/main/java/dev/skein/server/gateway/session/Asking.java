@@ -441,6 +441,11 @@ final class Asking {
         return inFlight == 0;
     }
 
+    /** Whether only reads are unanswered. */
+    boolean writesNothing() {
+        return inFlight == reading;
+    }
+
     /** Forgets everything unanswered. */
     void close() {
         closed = true;

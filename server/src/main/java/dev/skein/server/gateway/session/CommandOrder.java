@@ -58,6 +58,10 @@ final class CommandOrder {
         }
     }
 
+    boolean isIdle() {
+        return held.isEmpty();
+    }
+
     void close() {
         held.clear();
     }

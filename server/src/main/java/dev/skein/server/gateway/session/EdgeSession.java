@@ -247,19 +247,21 @@ public final class EdgeSession implements Live {
         channels.go();
     }
 
-    /** The connection is gone. Clients send their last messages without waiting, so what has arrived still runs. */
+    /**
+     * The connection is gone. Clients send their last messages without waiting, so the session lasts until what has
+     * arrived is answered, or a publish would have timed out.
+     */
     public void gone() {
-        if (!commands.afterWaiting(this::endAfterPublishes)) {
-            endAfterPublishes();
-        }
+        linger(parts.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(EdgeLimits.PUBLISH_TIMEOUT_MILLIS));
     }
 
-    /** A user's publish is proposed by a task of its own, which may still be in the loop's queue. */
-    private void endAfterPublishes() {
-        if (asking.isIdle()) {
+    private void linger(long untilNanos) {
+        boolean done =
+                frames.isIdle() && commands.isIdle() && early.isEmpty() && order.isIdle() && asking.writesNothing();
+        if (done || state == State.ENDED || parts.time().nanoTime() - untilNanos > 0) {
             end();
         } else {
-            loop.execute(this::end);
+            loop.schedule(EdgeLimits.LINGER_TRY_MILLIS, () -> linger(untilNanos));
         }
     }
 

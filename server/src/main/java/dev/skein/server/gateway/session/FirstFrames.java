@@ -58,4 +58,8 @@ final class FirstFrames {
             session.accept(frame);
         }
     }
+
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
 }

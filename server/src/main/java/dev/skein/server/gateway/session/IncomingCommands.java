@@ -8,6 +8,7 @@ import dev.skein.server.gateway.protocol.Farewell;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,6 @@ final class IncomingCommands {
     private final Session session;
     private final Queue<byte[]> frames = new ArrayDeque<>(1);
     private Iterator<Command> commands = Collections.emptyIterator();
-    private Runnable afterWaiting = () -> {};
     private int frameBytes;
     private long chargedShare;
     private long chargedBytes;
@@ -72,12 +72,8 @@ final class IncomingCommands {
         }
     }
 
-    /** Returns false if no command waits. Otherwise the action runs after the last one. */
-    boolean afterWaiting(Runnable action) {
-        if (stepping) {
-            afterWaiting = action;
-        }
-        return stepping;
+    boolean isIdle() {
+        return !stepping;
     }
 
     /** Takes no more frames. A paused socket stays so, until the transport closes it. */
@@ -112,7 +108,6 @@ final class IncomingCommands {
             session.runInSlice(this::step);
         } else {
             pause(false);
-            afterWaiting.run();
         }
     }
 
@@ -120,11 +115,23 @@ final class IncomingCommands {
         byte[] frame = frames.poll();
         if (frame != null) {
             frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
-            commands = transport.codec().decode(frame).iterator();
+            List<Command> decoded = transport.codec().decode(frame);
+            if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(decoded)) {
+                session.close(Farewell.TOO_BIG);
+                return;
+            }
+            commands = decoded.iterator();
         }
         while (commands.hasNext()) {
             session.handle(commands.next());
         }
+    }
+
+    /** SDKs put all subscribes of a reconnect into one frame. */
+    private static boolean onlySubscribes(List<Command> frame) {
+        return frame.stream()
+                .allMatch(
+                        command -> command.hasSubscribe() && command.getSerializedSize() <= EdgeLimits.FRAME_BYTES_MAX);
     }
 
     /** A pause is no bound: HTTP requests ignore it, and Netty reads a socket that its peer has closed to the end. */

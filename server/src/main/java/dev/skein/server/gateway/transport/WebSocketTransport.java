@@ -1,7 +1,6 @@
 package dev.skein.server.gateway.transport;
 
 import dev.skein.core.TimeSource;
-import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
@@ -11,7 +10,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -46,6 +47,11 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     /** What the client has pinged since it was pinged itself. */
     private int pings;
 
+    /** The frames without commands that it has sent since then, and after the close all frames. */
+    private int idleFrames;
+
+    private boolean flooded;
+
     /** The bytes that were sent up to the session's last ping. */
     private long pingedAtBytes;
 
@@ -69,14 +75,10 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
         if (frame instanceof TextWebSocketFrame && !ByteBufUtil.isText(frame.content(), StandardCharsets.UTF_8)) {
             close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA.code(), "text frame is not UTF-8");
         } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
-            byte[] bytes = ByteBufUtil.getBytes(frame.content());
-            if (bytes.length <= EdgeLimits.FRAME_BYTES_MAX || onlySubscribes(bytes)) {
-                received(bytes);
-            } else {
-                closeTooBig();
-            }
+            received(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof PongWebSocketFrame && codec.isOneWay() && session != null) {
             session.ponged();
+            countIdle(1);
         } else if (frame instanceof PongWebSocketFrame) {
             acknowledged(frame);
         } else if (frame instanceof PingWebSocketFrame) {
@@ -104,6 +106,38 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
                 session.heard();
             }
             resume();
+        } else {
+            countIdle(1);
+        }
+    }
+
+    /** Sees each frame before its message is assembled. */
+    ChannelHandler fragmentCounter() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                if (message instanceof WebSocketFrame frame) {
+                    int bytes = frame.content().readableBytes();
+                    if (closing) {
+                        countIdle(1 + bytes / EdgeLimits.FRAGMENT_BYTES_MIN);
+                    } else if (!frame.isFinalFragment() && bytes < EdgeLimits.FRAGMENT_BYTES_MIN) {
+                        countIdle(1);
+                    }
+                }
+                context.fireChannelRead(message);
+            }
+        };
+    }
+
+    /** No time slice covers such frames, so the socket of a client that floods the node with them is never read again. */
+    private void countIdle(int count) {
+        idleFrames += count;
+        if (idleFrames > EdgeLimits.IDLE_FRAMES_MAX && !flooded) {
+            flooded = true;
+            pauseReading(true);
+            if (session != null && !closing) {
+                session.close(Farewell.TOO_MANY_REQUESTS);
+            }
         }
     }
 
@@ -163,7 +197,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         if (failure instanceof TooLongFrameException) {
-            closeTooBig();
+            close(Farewell.TOO_BIG.code(), Farewell.TOO_BIG.reason());
         } else if (!(failure instanceof CorruptedWebSocketFrameException)) {
             // Of a corrupt frame the decoder has told the client itself.
             log.debug("a WebSocket failed: {}", failure.toString());
@@ -195,6 +229,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     public void pinged() {
         pings = 0;
+        idleFrames = 0;
         pingedAtBytes = frames.sentBytes();
         if (codec.isOneWay() && !closing) {
             connection.writeAndFlush(new PingWebSocketFrame());
@@ -234,7 +269,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
         if (paused && connection.pipeline().get(ReadGate.class) == null) {
             connection.pipeline().addFirst(new ReadGate());
         }
-        connection.config().setAutoRead(!paused);
+        connection.config().setAutoRead(!paused && !flooded);
     }
 
     /** Netty's decoders go on reading by themselves while a message is incomplete, also during a pause. */
@@ -277,21 +312,5 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     /** Whether or not the client takes the last word. */
     private void closeLater() {
         connection.eventLoop().schedule(() -> connection.close(), EdgeLimits.CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    private boolean onlySubscribes(byte[] frame) {
-        try {
-            return codec.decode(frame).stream()
-                    .allMatch(command ->
-                            command.hasSubscribe() && command.getSerializedSize() <= EdgeLimits.FRAME_BYTES_MAX);
-        } catch (BadFrameException malformed) {
-            return false;
-        }
-    }
-
-    private void closeTooBig() {
-        close(
-                WebSocketCloseStatus.MESSAGE_TOO_BIG.code(),
-                "message size limit: " + EdgeLimits.FRAME_BYTES_MAX + " bytes");
     }
 }

@@ -110,13 +110,14 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
 
     @Test
     void theEndOfTheConnectionWaitsForItsCommands() {
-        assertFalse(commands.afterWaiting(() -> handled.add(-1)));
+        assertTrue(commands.isIdle());
         receive("{\"id\":1}\n{\"id\":2}");
 
-        assertTrue(commands.afterWaiting(() -> handled.add(0)));
+        assertFalse(commands.isIdle());
         slices.run();
 
-        assertEquals(List.of(1, 2, 0), handled);
+        assertEquals(List.of(1, 2), handled);
+        assertTrue(commands.isIdle());
     }
 
     @Test
