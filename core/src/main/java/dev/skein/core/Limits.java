@@ -78,6 +78,21 @@ public final class Limits {
     /** An unread count; a tenth of it in a request for more than 100 channels. Reached: the count says "more". */
     public static final int UNREAD_MAX = 1_000;
 
+    /** Participants of a room: each is two rows in every snapshot of its shard. Reached: ROOM_LIMIT. */
+    public static final int PARTICIPANTS_MAX = 200_000;
+
+    /** Rooms that a user can have in a namespace at least. Each shard allows twice its share. Reached: ROOM_LIMIT. */
+    public static final int USER_ROOMS_MIN = 10_000;
+
+    /** A room's description, in bytes: a list of rooms holds one for each. Reached: INVALID_ARGUMENT. */
+    public static final int ROOM_DESCRIPTION_BYTES_MAX = 2 << 10;
+
+    /** The longest mute, in milliseconds (365 days). Reached: INVALID_ARGUMENT. */
+    public static final long MUTE_MS_MAX = 365L * 24 * 3_600_000;
+
+    /** Rooms in a page of a user's list. Reached: INVALID_ARGUMENT. */
+    public static final int ROOM_PAGE_MAX = 100;
+
     /** Headers of one message. Reached: INVALID_ARGUMENT. */
     public static final int HEADERS_MAX = 32;
 

@@ -11,7 +11,7 @@ public final class ChangeKinds {
     private static final String PREFIX = "CHANGE_KIND_";
 
     /** For error messages. */
-    public static final String WORDS = "edit, append, delete, react, unreact or read";
+    public static final String WORDS = "edit, append, delete, react, unreact, read or room";
 
     private ChangeKinds() {}
 
@@ -27,6 +27,10 @@ public final class ChangeKinds {
 
     public static boolean isMarker(Change change) {
         return change.getKind() == ChangeKind.CHANGE_KIND_READ;
+    }
+
+    public static boolean isOfRoom(Change change) {
+        return change.getKind() == ChangeKind.CHANGE_KIND_ROOM;
     }
 
     public static boolean isReaction(ChangeKind kind) {

@@ -32,6 +32,7 @@ public final class SectionView {
     private long producerIdleMillis;
     private long pauseMillis;
     private boolean onlyRetry;
+    private boolean byUser;
 
     private int parts;
 
@@ -143,6 +144,11 @@ public final class SectionView {
     /** Whether it must not store anything new. */
     public boolean onlyRetry() {
         return onlyRetry;
+    }
+
+    /** Whether its author must be a participant of its rooms. */
+    public boolean byUser() {
+        return byUser;
     }
 
     /** The section with the fields that are set in another. Of a field that comes twice, the last one counts. */
@@ -260,6 +266,7 @@ public final class SectionView {
             case PublishSection.PRODUCER_IDLE_MS_FIELD_NUMBER -> producerIdleMillis = value;
             case PublishSection.PAUSE_MS_FIELD_NUMBER -> pauseMillis = value;
             case PublishSection.ONLY_RETRY_FIELD_NUMBER -> onlyRetry = value != 0;
+            case PublishSection.BY_USER_FIELD_NUMBER -> byUser = value != 0;
 
             default -> {
                 // a field of a later version

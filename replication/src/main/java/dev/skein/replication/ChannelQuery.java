@@ -50,6 +50,12 @@ public record ChannelQuery(
         return new ChannelQuery(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, max, window);
     }
 
+    /** The same, but a forward read starts no earlier than a serial. */
+    public ChannelQuery notBefore(long serial) {
+        long from = backward ? fromSerial : Math.max(fromSerial, serial);
+        return new ChannelQuery(channel, from, backward, messagesMax, bytesMax, sinceMillis, logBytesMax, window);
+    }
+
     /** The same with another {@link #window}. */
     public ChannelQuery withWindow(long serials) {
         return new ChannelQuery(

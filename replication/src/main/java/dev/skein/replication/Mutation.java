@@ -63,7 +63,11 @@ public enum Mutation {
     /** A node that was declared lost takes part again when it returns. */
     OLD_VOTERS_UNFENCED,
     /** A leader confirms acknowledgements, but keeps the progress of the group only in memory. */
-    PROGRESS_NOT_STORED;
+    PROGRESS_NOT_STORED,
+    /** Apply stores a user's message although they are no participant of the room. */
+    REMOVED_USER_WRITES,
+    /** A subscription goes on after its user was removed from the room. */
+    REMOVED_USER_READS;
 
     private static final Logger LOG = LoggerFactory.getLogger(Mutation.class);
     private static final @Nullable Mutation ON = switchedOn();

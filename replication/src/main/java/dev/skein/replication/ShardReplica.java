@@ -6,8 +6,11 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.ActivityQuery;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.node.v1.RemovalEffect;
 import dev.skein.proto.replication.v1.ImportBatch;
@@ -152,6 +155,16 @@ public interface ShardReplica {
         throw unsupported("unread counts");
     }
 
+    /** Responds to a query about rooms. Fails like {@link #read}, or with the room's refusal of the query's user. */
+    default ReadRoomsResponse readRooms(ReadRoomsRequest request) {
+        throw unsupported("rooms");
+    }
+
+    /** Completes when such a query has news, on a thread that must not be blocked. Complete it to stop waiting. */
+    default CompletableFuture<Void> awaitActivity(ActivityQuery query) {
+        throw unsupported("rooms");
+    }
+
     /**
      * Follows a channel's tail from now on.
      *
@@ -163,6 +176,11 @@ public interface ShardReplica {
     /** Gives an ephemeral section to its channel's followers here, without the log. It may block for the store. */
     default void relay(SectionView section) {
         throw unsupported("relaying ephemeral messages");
+    }
+
+    /** Whether anybody follows a channel here. */
+    default boolean isFollowed(String channel) {
+        return true;
     }
 
     /** Reads this replica in log order, by pattern. */

@@ -295,6 +295,7 @@ public final class ControlMachine {
             Namespace present = next.getNamespaces(i);
             if (present.getSpec().getName().equals(change.getName())) {
                 NamespaceSpec spec = NamespaceRules.alter(present.getSpec(), change, FeatureGate.level(next));
+                refuseIf(RoomRules.problemOfChange(present.getSpec().getRooms(), spec.getRooms()));
                 refuseIf(NamespaceRules.problem(spec));
                 Namespace.Builder altered = present.toBuilder().setSpec(spec).setVersion(present.getVersion() + 1);
                 if (command.hasPlacements() || change.hasSurvivalGoal() || change.hasHomeRegion()) {

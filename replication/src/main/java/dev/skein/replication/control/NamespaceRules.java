@@ -192,6 +192,7 @@ public final class NamespaceRules {
             return Checks.text("latestPerKey", true, "false in a namespace with changes");
         }
         String rooms = RoomRules.problem(spec.getName(), spec.getRooms());
+        rooms = rooms == null ? RoomRules.conflict(spec) : rooms;
         if (rooms != null) {
             return rooms;
         }

@@ -3,6 +3,7 @@ package dev.skein.replication.control;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.RoomOptions;
 import java.time.Duration;
 import java.util.TreeMap;
@@ -13,7 +14,37 @@ public final class RoomRules {
 
     public static final Duration COMPACT_AFTER_MAX = Duration.ofDays(365);
 
+    /** What a shard allows beyond twice its share. It covers the uneven spread of a few rooms over many shards. */
+    private static final int SPARE_ROOMS = 40;
+
     private RoomRules() {}
+
+    /** Rooms of one user in one shard. No shard knows the total, so each has a limit of its own. */
+    public static int userRoomsMax(int shards) {
+        return 2 * Limits.USER_ROOMS_MIN / shards + SPARE_ROOMS;
+    }
+
+    /** Why a namespace cannot have participants, or null. */
+    public static @Nullable String conflict(NamespaceSpec spec) {
+        if (!spec.getRooms().getParticipants()) {
+            return null;
+        }
+        long forgetMillis = spec.getRetention().getForgetChannelsAfterMs();
+        if (forgetMillis != 0) {
+            return Checks.text("forgetChannelsAfter", forgetMillis + "ms", "none in a namespace with participants");
+        }
+        return spec.getChanges() ? null : Checks.text("changes", false, "true in a namespace with participants");
+    }
+
+    /** Subscriptions and messages from before would have passed no check. */
+    static @Nullable String problemOfChange(RoomOptions present, RoomOptions altered) {
+        return present.getParticipants() == altered.getParticipants()
+                ? null
+                : Checks.text(
+                        "rooms.participants",
+                        altered.getParticipants(),
+                        present.getParticipants() + ", because it is fixed when the namespace is created");
+    }
 
     /** The map is sorted, so that all replicas have the same bytes. */
     static RoomOptions alter(RoomOptions present, RoomOptions change) {

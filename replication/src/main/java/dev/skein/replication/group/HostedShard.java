@@ -9,8 +9,11 @@ import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.ActivityQuery;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
@@ -271,6 +274,22 @@ public final class HostedShard implements ShardReplica {
     @Override
     public List<UnreadCount> countUnread(ReadUnreadRequest request) {
         return history.read(() -> machine.countUnread(request));
+    }
+
+    @Override
+    public ReadRoomsResponse readRooms(ReadRoomsRequest request) {
+        return history.read(() -> machine.readRooms(request));
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitActivity(ActivityQuery query) {
+        state.requireRunning();
+        return machine.awaitActivity(query);
+    }
+
+    @Override
+    public boolean isFollowed(String channel) {
+        return machine.isFollowed(channel);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.catchup.Candidate;
 import dev.skein.replication.control.Placement;
+import dev.skein.replication.control.RoomRules;
 import dev.skein.replication.group.ShardDirective;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
@@ -150,6 +151,9 @@ final class ShardPlan {
         }
         if (featureLevel >= FeatureLevel.CROWDS) {
             policy.setCompactAfterMs(namespace.getSpec().getRooms().getCompactAfterMs());
+        }
+        if (namespace.getSpec().getRooms().getParticipants()) {
+            policy.setUserRoomsMax(RoomRules.userRoomsMax(namespace.getSpec().getShards()));
         }
         return policy.setVersion(namespace.getVersion())
                 .setEpoch(namespace.getEpoch())

@@ -13,6 +13,7 @@ import dev.skein.replication.TailMessage;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.read.ChannelListeners;
+import dev.skein.replication.shard.read.ChannelReader;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.wire.ChannelKey;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +47,17 @@ final class Followers {
     }
 
     /** Delivers an ephemeral section between two batches, after the channel's last visible message. */
-    void relay(SectionView section, long timeMillis, Function<String, ChannelExtent> extents) {
+    void relay(SectionView section, long timeMillis, ChannelReader state) {
         ChannelKey channel = section.channelKey(0);
-        if (byChannel.of(channel).isEmpty()) {
+        if (!has(channel)) {
             return;
         }
         synchronized (deliveryLock) {
+            if (!state.admits(section)) {
+                return;
+            }
             var followers = byChannel.of(channel);
-            ChannelExtent extent = extents.apply(channel.toString());
+            ChannelExtent extent = state.extent(channel.toString());
             List<TailMessage> messages = new ArrayList<>();
             for (int i = 0; i < section.messages(); i++) {
                 MessageBody body = MessageFields.decode(section.message(i));
@@ -71,6 +74,10 @@ final class Followers {
             TailBatch batch = new TailBatch(channel.toString(), extent.epoch(), messages);
             followers.forEach(follower -> follower.deliver(listener -> listener.appended(batch)));
         }
+    }
+
+    boolean has(ChannelKey channel) {
+        return !byChannel.of(channel).isEmpty();
     }
 
     boolean isEmpty() {

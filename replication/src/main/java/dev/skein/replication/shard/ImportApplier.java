@@ -23,6 +23,7 @@ import dev.skein.replication.shard.channel.Slice;
 import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.read.EntryView;
+import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Progress;
@@ -47,7 +48,8 @@ record ImportApplier(
         MessageIdWindow ids,
         ErasureJournal journal,
         ConsumerTable consumers,
-        ChangeIndex changes) {
+        ChangeIndex changes,
+        RoomTable rooms) {
 
     CommandOutcome apply(ImportBatch batch, EntryView entry) throws InvalidProtocolBufferException {
         boolean fresh = batch.getThrough() > progress.importedThrough;
@@ -177,6 +179,9 @@ record ImportApplier(
                 Gaps.of(1, Math.max(0, state.getFirstSerial() - 1), GapCause.GAP_CAUSE_RETENTION),
                 head.lastSerial);
         state.getGapsList().forEach(gap -> hide(channel, gap, head.lastSerial));
+        if (progress.hasParticipants()) {
+            rooms.restore(state, head.lastSerial);
+        }
         if (state.getEpochsCount() > 0) {
             runs.descend(channel, state.getEpochsList());
         }

@@ -5,12 +5,14 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.RoomRole;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.DoneSerials;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
@@ -105,6 +107,13 @@ public final class ImportEntries {
         within("last serial", state.getLastSerial(), 0, SERIAL_MAX);
         within("trimmed time", state.getTrimmedTimeMs(), 0, Long.MAX_VALUE);
         state.getEpochsList().forEach(epoch -> within("shared serial", epoch.getSerial(), 0, SERIAL_MAX));
+        within("description bytes", state.getRoom().getDescriptionBytes().size(), 0, Limits.ROOM_DESCRIPTION_BYTES_MAX);
+        within("time of a room's activity", state.getRoom().getActivityMs(), 0, Long.MAX_VALUE);
+        for (ParticipantRecord participant : state.getParticipantsList()) {
+            within("bytes of a participant's name", participant.getUserBytes().size(), 1, Integer.MAX_VALUE);
+            within("role", participant.getRoleValue(), 0, RoomRole.ROOM_ROLE_OWNER_VALUE);
+            within("joined serial", participant.getJoinedSerial(), participant.getRoleValue() == 0 ? 0 : 1, SERIAL_MAX);
+        }
         for (HistoryGap gap : state.getGapsList()) {
             within("first serial of a gap", gap.getFirstSerial(), 1, SERIAL_MAX);
             within("last serial of a gap", gap.getLastSerial(), gap.getFirstSerial(), SERIAL_MAX);

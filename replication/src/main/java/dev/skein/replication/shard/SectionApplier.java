@@ -17,6 +17,7 @@ import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.dedup.Publication;
 import dev.skein.replication.shard.dedup.SequenceVerdict;
 import dev.skein.replication.shard.read.TailSlice;
+import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.Refusals;
@@ -30,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules of a publish, in this order: producer sequence, message ids, condition, limits, serials. Whatever was seen before is answered
+ * The rules of a publish, in this order: producer sequence, message ids, participants, condition, limits, serials. Whatever was seen before is answered
  * before the condition is looked at, so that a retried success is a success. Owned by the apply thread.
  */
 record SectionApplier(
@@ -40,6 +41,7 @@ record SectionApplier(
         MessageIdWindow ids,
         PauseTable pauses,
         ChangeApplier changes,
+        RoomTable rooms,
         List<TailSlice> tails) {
 
     /**
@@ -60,6 +62,12 @@ record SectionApplier(
             return new PublishOutcome.Refused(malformed.get());
         }
         if (!progress.policy.getChanges() && isChange(section)) {
+            return new PublishOutcome.Refused(Refusals.changesPending());
+        }
+        if (!progress.hasParticipants() && progress.hasLevel(FeatureLevel.CROWDS) && needsParticipants(section)) {
+            return new PublishOutcome.Refused(Refusals.participantsOff(section.channel(0)));
+        }
+        if (section.byUser() && progress.epoch() == 0) {
             return new PublishOutcome.Refused(Refusals.changesPending());
         }
         int[] marks = SectionShape.marks(section, keys);
@@ -94,13 +102,22 @@ record SectionApplier(
 
     /** Publishes the messages from {@code from} on. */
     private Publication publish(SectionView section, ChannelKey[] keys, int ordinal, int from) {
+        Publication ofRoom = progress.hasParticipants() ? rooms.check(section) : null;
+        if (ofRoom != null && !isRepeat(section, keys, from)) {
+            return ofRoom;
+        }
         Optional<Error> denial = denial(section, keys, from);
         if (denial.isPresent()) {
             return new Publication.Denied(denial.get());
         }
-        if (progress.policy.getChanges() && isChange(section) && known(section, keys, 0) == 0) {
+        if (progress.policy.getChanges()
+                && isChange(section)
+                && known(section, keys, 0) == 0
+                && !RoomTable.isRoomChange(section)) {
             Publication settled = changes.check(keys[0], section.message(0));
-            if (settled != null) {
+            boolean clearsUnread =
+                    settled instanceof Publication.Taken && progress.hasParticipants() && rooms.clearsUnread(section);
+            if (settled != null && !clearsUnread) {
                 return settled;
             }
         }
@@ -125,10 +142,22 @@ record SectionApplier(
     /** A section that has only duplicates is never limited. */
     private Optional<Error> limit(SectionView section, ChannelKey[] keys, int from) {
         boolean limited = (section.onlyRetry() || section.pauseMillis() != 0) && progress.hasLevel(FeatureLevel.CROWDS);
-        if (!limited || (!section.ephemeral() && known(section, keys, from) == section.messages() - from)) {
+        if (!limited || isRepeat(section, keys, from)) {
             return Optional.empty();
         }
-        return section.onlyRetry() ? Optional.of(Refusals.noRetry()) : pauses.start(section);
+        if (section.onlyRetry()) {
+            return Optional.of(Refusals.noRetry());
+        }
+        return progress.hasParticipants() && rooms.isOfModerator(section) ? Optional.empty() : pauses.start(section);
+    }
+
+    private boolean isRepeat(SectionView section, ChannelKey[] keys, int from) {
+        return !section.ephemeral() && known(section, keys, from) == section.messages() - from;
+    }
+
+    /** The node has routed it for a namespace that was since created again without participants. */
+    private boolean needsParticipants(SectionView section) {
+        return section.byUser() || (progress.policy.getChanges() && RoomTable.isRoomChange(section));
     }
 
     /** A change is the only message of its section. */

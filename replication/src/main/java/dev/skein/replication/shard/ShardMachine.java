@@ -7,8 +7,11 @@ import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.ActivityQuery;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.Removal;
@@ -47,6 +50,7 @@ import dev.skein.replication.shard.read.LogScanner;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.removal.Erasure;
+import dev.skein.replication.shard.room.RecentActivity;
 import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -58,6 +62,7 @@ import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.shard.snapshot.StateSnapshots;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,6 +71,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +104,7 @@ public final class ShardMachine implements AutoCloseable {
     private final Housekeeping housekeeping;
     private final Erasure erasure;
     private final Indexer indexer;
+    private final RecentActivity activity;
     private final OpenExports exports = new OpenExports();
 
     private ShardState state;
@@ -128,6 +135,7 @@ public final class ShardMachine implements AutoCloseable {
         this.time = time;
         this.reader = new ChannelReader(store, entries, time, guard);
         this.scanner = reader.newScanner();
+        this.activity = new RecentActivity(time);
         this.housekeeping = new Housekeeping(store, guard);
         this.indexer = new Indexer(store, new RetainedRuns(), trimmed::runs);
         this.erasure = new Erasure(store, guard);
@@ -139,7 +147,7 @@ public final class ShardMachine implements AutoCloseable {
             store.clear();
         }
         this.state = new ShardState(store, trimmed);
-        show();
+        show(false);
     }
 
     /** Sets what durably records a {@link FeatureLevel} before state of that level is used. Call it before apply. */
@@ -310,6 +318,16 @@ public final class ShardMachine implements AutoCloseable {
         return reader.countUnread(request);
     }
 
+    /** See {@link dev.skein.replication.ShardReplica#readRooms}. */
+    public ReadRoomsResponse readRooms(ReadRoomsRequest request) {
+        return request.hasActivity() ? activity.read(request.getActivity()) : reader.readRooms(request);
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#awaitActivity}. */
+    public CompletableFuture<Void> awaitActivity(ActivityQuery query) {
+        return activity.await(query);
+    }
+
     /** Counts a channel's readable messages in a range, from the index. */
     public long countReadable(String channel, long firstSerial, long lastSerial) {
         return reader.countReadable(channel, firstSerial, lastSerial);
@@ -357,9 +375,13 @@ public final class ShardMachine implements AutoCloseable {
         }
     }
 
+    public boolean isFollowed(String channel) {
+        return followers.has(ChannelKey.of(channel));
+    }
+
     /** See {@link dev.skein.replication.ShardReplica#relay}. */
     public void relay(SectionView section) {
-        followers.relay(section, time.wallMillis(), reader::extent);
+        followers.relay(section, time.wallMillis(), reader);
     }
 
     /** See {@link dev.skein.replication.presence.ShardPresence#members}. */
@@ -382,9 +404,9 @@ public final class ShardMachine implements AutoCloseable {
         return new LetterReader(store, guard, time);
     }
 
-    /** Whether anybody follows a channel, a pattern or a channel's members on this replica. Takes no lock. */
+    /** Whether anybody follows a channel, a pattern, members or room lists on this replica. Takes no lock. */
     public boolean isWatched() {
-        return !followers.isEmpty() || scanner.isWatched() || !watches.isEmpty();
+        return !followers.isEmpty() || scanner.isWatched() || !watches.isEmpty() || activity.isWatched();
     }
 
     /** The progress of consumer groups. */
@@ -497,7 +519,7 @@ public final class ShardMachine implements AutoCloseable {
                 broke(e);
                 throw e;
             }
-            show();
+            show(!breaksTails);
             deliveries = breaksTails ? List.of() : followers.pick(tails.slices, tails.gaps, tails.trimmed);
             tails.gaps.forEach(each -> scanner.removed(each.channel(), each.gap()));
             tails.clear();
@@ -526,13 +548,14 @@ public final class ShardMachine implements AutoCloseable {
         state.loaded();
         points.clear();
         broken = null;
-        show();
+        show(false);
         guard.end();
         housekeeping.resume();
         loseFollowers();
     }
 
-    private void show() {
+    /** @param continues whether the state follows from the last one by the batch's events */
+    private void show(boolean continues) {
         consumerHeaders = state.consumers.show();
         applied = state.progress.point();
         policy = state.progress.policy;
@@ -540,6 +563,9 @@ public final class ShardMachine implements AutoCloseable {
         holders = state.presence.holders();
         trimmed.show();
         housekeeping.show(state);
+        if (state.progress.hasParticipants()) {
+            activity.applied(epoch(), applied.index(), state.rooms.takeActivity(), continues);
+        }
         TailEvents tails = state.tails;
         long outdated = tails.gaps.isEmpty() ? tails.trimmed.lastShardSerial() : state.progress.shardSerial;
         scanner.show(state.progress, tails.slices, !tails.broken && !tails.hasDeletion(), outdated);

@@ -38,6 +38,7 @@ import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.replication.shard.read.EntryLayout;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.read.TailSlice;
+import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
@@ -91,6 +92,7 @@ final class ShardState {
     private final ImportApplier imports;
     private final LetterTables letters;
     private final ChangeApplier changes;
+    final RoomTable rooms;
     final PresenceTable presence;
     final ConsumerTable consumers;
 
@@ -123,6 +125,7 @@ final class ShardState {
         consumers = new ConsumerTable(writes, progress);
         ChangeIndex labelled = new ChangeIndex(writes, progress);
         changes = new ChangeApplier(labelled, channels, deletions);
+        rooms = new RoomTable(writes, progress, channels);
         tails = new TailEvents(changes::takeUndone);
         imports = new ImportApplier(
                 progress,
@@ -132,12 +135,13 @@ final class ShardState {
                 ids,
                 journal,
                 consumers,
-                labelled);
-        sections = new SectionApplier(progress, channels, producers, ids, pauses, changes, tails.slices);
+                labelled,
+                rooms);
+        sections = new SectionApplier(progress, channels, producers, ids, pauses, changes, rooms, tails.slices);
         letters = new LetterTables(writes, progress, channels, deletions, section -> sections.apply(section, 0));
         removals = new RemovalApplier(writes, progress, channels, deletions, letters);
         presence = new PresenceTable(writes, progress, store);
-        dispatcher.tell(changes, letters, consumers, tails, legacyRetention);
+        dispatcher.tell(changes, letters, consumers, tails, legacyRetention, rooms);
     }
 
     /**
@@ -212,6 +216,9 @@ final class ShardState {
         for (TailSlice tail : stored) {
             Slice slice = new Slice(section, tail.ordinal(), tail.count(), tail.shardSerial());
             changes.stored(tail.channel(), tail.section(), slice.at(locator.locate(slice)), tail.serial());
+            if (progress.hasParticipants()) {
+                rooms.stored(tail.channel().toString(), tail.section(), tail.serial());
+            }
         }
     }
 

@@ -105,7 +105,8 @@ public final class ChangeApplier implements RemovalListener {
             List<Located> replaced = compaction.dropMarkers(head, message);
             deleted.add(new Deleted(head.channel(), replaced, RemovalCause.REPLACED_BY_MARKER));
         } else if (label.isChange() && ChangeKinds.clearsReaction(change) && progress.hasLevel(FeatureLevel.CROWDS)) {
-            List<Located> cleared = new ChangeRows(writes, head).ofReaction(label, Limits.DELETED_RANGE_MAX);
+            List<Located> cleared = new ChangeRows(writes, head)
+                    .ofReaction(label.target(), label.reaction(), 0, Limits.DELETED_RANGE_MAX);
             index.remove(head, cleared, false);
             deleted.add(new Deleted(head.channel(), cleared, RemovalCause.REACTION_CLEARED));
         }

@@ -48,9 +48,12 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
 
     /** A readable message's edits and appends after a serial, in order. */
     public List<Located> revisions(long target, long after) {
-        return list(
-                state.ascending(byTarget(target, REVISIONS, after + 1), byTarget(target, REVISIONS, -1)),
-                Integer.MAX_VALUE);
+        return revisions(target, after, Integer.MAX_VALUE);
+    }
+
+    /** The first of them. */
+    public List<Located> revisions(long target, long after, int max) {
+        return list(state.ascending(byTarget(target, REVISIONS, after + 1), byTarget(target, REVISIONS, -1)), max);
     }
 
     /** The serial of a readable message's last edit or append, or else its own. */
@@ -119,12 +122,15 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
                 max);
     }
 
-    /** The first changes of any user that add or withdraw a label's reaction, in order. */
-    List<Located> ofReaction(Label like, int max) {
-        return list(
-                state.ascending(
-                        byTarget(like.target(), like.reaction(), 0), byTarget(like.target(), like.reaction(), -1)),
-                max);
+    /** The first changes after a serial that add or withdraw a reaction to a readable message, in order. */
+    public List<Located> ofReaction(long target, long hash, long after, int max) {
+        return list(state.ascending(byTarget(target, hash, after + 1), byTarget(target, hash, -1)), max);
+    }
+
+    /** Whether a change has added a reaction that its user still has. */
+    public boolean holds(Located reaction) {
+        Located present = reaction(reaction.label());
+        return present != null && present.serial() == reaction.serial();
     }
 
     /** The serial through which a user has read; 0 without a marker. */

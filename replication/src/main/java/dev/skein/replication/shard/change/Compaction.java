@@ -17,7 +17,9 @@ record Compaction(ChangeIndex index) {
     private static final int MARKERS_MAX = 64;
 
     static boolean becomesObsolete(Label label) {
-        return label.kind() == ChangeKind.CHANGE_KIND_UNREACT || label.kind() == ChangeKind.CHANGE_KIND_DELETE;
+        return label.kind() == ChangeKind.CHANGE_KIND_UNREACT
+                || label.kind() == ChangeKind.CHANGE_KIND_DELETE
+                || label.kind() == ChangeKind.CHANGE_KIND_ROOM;
     }
 
     /** The markers that a new one replaces. A reader who misses them gets the new one, so they can go at once. */
@@ -26,7 +28,7 @@ record Compaction(ChangeIndex index) {
         return drop(rows, index.compacts() ? rows.earlier(marker.label(), marker.serial(), MARKERS_MAX) : List.of());
     }
 
-    /** A deletion, or the withdrawal of a reaction with the user's earlier changes of it. Of those, the oldest go first. */
+    /** A deletion, a room change, or a withdrawn reaction with the user's earlier changes of it, oldest first. */
     List<Located> dropObsolete(ChannelHead head, long serial, int max) {
         List<Located> named = new ArrayList<>(1);
         if (index.compacts() && head.firstReadable() <= serial && serial <= head.lastSerial) {
@@ -38,7 +40,9 @@ record Compaction(ChangeIndex index) {
         }
         Label label = named.get(0).label();
         ChangeRows rows = new ChangeRows(index.writes(), head);
-        return label.kind() == ChangeKind.CHANGE_KIND_DELETE ? named : drop(rows, rows.earlier(label, serial + 1, max));
+        return label.kind() == ChangeKind.CHANGE_KIND_UNREACT
+                ? drop(rows, rows.earlier(label, serial + 1, max))
+                : named;
     }
 
     private List<Located> drop(ChangeRows rows, List<Located> changes) {

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.change;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.change.MessageLists.Listed;
@@ -9,6 +10,8 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.channel.ReadableMessages;
+import dev.skein.replication.shard.room.RoomRefusals;
+import dev.skein.replication.shard.room.RoomRows;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -31,10 +34,25 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
 
     public UnreadCount count(String channel) {
         ChannelHead head = ChannelHead.of(view, progress, channel);
+        if (!progress.hasParticipants()) {
+            return count(head, 0);
+        }
+        ParticipantRecord own = new RoomRows(view).participant(channel, user);
+        return RoomRows.takesPart(own)
+                ? count(head, own.getJoinedSerial())
+                : UnreadCount.newBuilder()
+                        .setChannel(channel)
+                        .setError(RoomRefusals.notParticipant(channel))
+                        .build();
+    }
+
+    /** Messages before the serial at which the user joined are not unread. */
+    public UnreadCount count(ChannelHead head, long joinedSerial) {
+        String channel = head.channel();
         ChangeRows rows = new ChangeRows(view, head);
         ByteString reader = Label.user(ChannelKey.of(channel), user);
         long read = rows.readThrough(reader);
-        long firstUnread = Math.max(read + 1, head.firstReadable());
+        long firstUnread = Math.max(Math.max(read + 1, joinedSerial), head.firstReadable());
 
         Counting counting = new Counting(MessageLists.user(reader));
         long unlisted = new MessageLists(head).visit(view, firstUnread, counting::add);

@@ -42,14 +42,17 @@ public record Label(ChangeKind kind, ByteString user, long target, long reaction
         ByteString user = user(channel, Authors.user(body));
         Change change = body.getChange();
         ChangeKind kind = change.getKind();
-        if (!ChangeKinds.isKnown(kind) || change.getTarget() < 1) {
+        if (!ChangeKinds.isOfRoom(change) && (!ChangeKinds.isKnown(kind) || change.getTarget() < 1)) {
             return original(user);
         }
-        long reaction = ChangeKinds.isReaction(kind)
-                ? Hashing.sha256().hashString(change.getReaction(), UTF_8).asLong() | 1
-                : 0;
+        long reaction = ChangeKinds.isReaction(kind) ? reaction(change.getReaction()) : 0;
         int bytes = kind == ChangeKind.CHANGE_KIND_APPEND ? body.getPayload().size() : 0;
         return new Label(kind, user, change.getTarget(), reaction, bytes);
+    }
+
+    /** What stands for a reaction in a label. */
+    public static long reaction(String name) {
+        return Hashing.sha256().hashString(name, UTF_8).asLong() | 1;
     }
 
     /** A hash that differs from channel to channel; empty for nobody. */

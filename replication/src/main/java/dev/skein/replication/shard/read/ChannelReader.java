@@ -6,6 +6,8 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
@@ -21,6 +23,8 @@ import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.channel.ReadableMessages;
 import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.room.RoomRows;
+import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.shard.row.Progress;
@@ -29,6 +33,7 @@ import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.SectionView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +124,16 @@ public final class ChannelReader {
                     .map(counter::count)
                     .toList();
         });
+    }
+
+    public ReadRoomsResponse readRooms(ReadRoomsRequest request) {
+        return fromView(view -> new RoomReader(view, entries, request, time.wallMillis()).read());
+    }
+
+    /** Whether the rooms of a section let its author write now. */
+    public boolean admits(SectionView section) {
+        return !section.byUser()
+                || fromView(view -> RoomTable.denial(new RoomRows(view), section, time.wallMillis()) == null);
     }
 
     private <T> T fromView(Function<StoreView, T> read) {

@@ -8,6 +8,8 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.ParticipantRecord;
+import dev.skein.proto.replication.v1.RoomRecord;
 import dev.skein.proto.replication.v1.ShardSummary;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
@@ -15,6 +17,7 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.room.RoomRows;
 import dev.skein.replication.shard.row.Ancestor;
 import dev.skein.replication.shard.row.ErasedBody;
 import dev.skein.replication.shard.row.Keys;
@@ -41,6 +44,7 @@ final class ExportReader implements ShardExport {
     private static final int ENTRIES_PER_CHUNK_MAX = 16_384;
 
     private static final int GAPS_PER_RECORD_MAX = 4_096;
+    private static final int PARTICIPANTS_PER_RECORD_MAX = 512;
 
     private final Supplier<StoreView> views;
     private final StoredEntries entries;
@@ -57,6 +61,9 @@ final class ExportReader implements ShardExport {
 
     /** Where the gaps of the channel at {@link #nextHead} continue; 0 before its first record. */
     private long nextGap;
+
+    /** After whom its participants continue, once its gaps are done; null if none remain. */
+    private @Nullable String lastParticipant;
 
     ExportReader(Supplier<StoreView> views, StoredEntries entries, TimeSource time, long afterIndex) {
         this.views = views;
@@ -223,7 +230,7 @@ final class ExportReader implements ShardExport {
                     ChannelState state = nextRecord(head);
                     chunk.addChannels(state);
                     bytes += state.getSerializedSize();
-                } while (nextGap != 0);
+                } while (nextGap != 0 || lastParticipant != null);
             }
         }
         nextHead = Keys.end(Keys.HEADS);
@@ -232,7 +239,16 @@ final class ExportReader implements ShardExport {
 
     private ChannelState nextRecord(ChannelHead head) {
         ChannelState.Builder state = ChannelState.newBuilder().setChannel(head.channel());
+        if (nextGap == 0 && lastParticipant != null) {
+            List<ParticipantRecord> participants =
+                    new RoomRows(view).participants(head.channel(), lastParticipant, PARTICIPANTS_PER_RECORD_MAX);
+            lastParticipant = participants.size() < PARTICIPANTS_PER_RECORD_MAX
+                    ? null
+                    : participants.get(participants.size() - 1).getUser();
+            return state.addAllParticipants(participants).build();
+        }
         if (nextGap == 0) {
+            addRoom(state);
             state.setFirstSerial(head.firstSerial)
                     .setLastSerial(head.lastSerial)
                     .setTrimmedTimeMs(head.trimmedTime)
@@ -244,6 +260,15 @@ final class ExportReader implements ShardExport {
                 ? 0
                 : gaps.get(gaps.size() - 1).getLastSerial() + 1;
         return state.addAllGaps(gaps).build();
+    }
+
+    private void addRoom(ChannelState.Builder state) {
+        RoomRows rooms = new RoomRows(view);
+        RoomRecord room = progress.hasParticipants() ? rooms.room(state.getChannel()) : null;
+        if (room != null) {
+            state.setRoom(room.toBuilder().setActivityMs(rooms.activityMillis(state.getChannel())));
+            lastParticipant = "";
+        }
     }
 
     private ShardSummary summary() {

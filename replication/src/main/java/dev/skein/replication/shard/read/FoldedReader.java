@@ -3,7 +3,6 @@ package dev.skein.replication.shard.read;
 import com.google.common.cache.Cache;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.FoldedMessage;
@@ -24,8 +23,6 @@ import dev.skein.replication.shard.change.Original;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
-import dev.skein.replication.shard.row.ErasedBody;
-import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -237,7 +234,7 @@ final class FoldedReader {
             return folded.setAppendCount(countAppends(original)).build();
         }
         PlacedMessage placed = readOriginal(original.message());
-        MessageBody body = decode(placed, original.message());
+        MessageBody body = StoredEntries.body(channel, placed, original.message());
         if (original.version() != serial) {
             body = revise(original, new Revisions(body, LetterFormat.isLetter(placed.producer()), folded));
             extraReads += folded.getAppendsCount();
@@ -256,10 +253,10 @@ final class FoldedReader {
         long serial = original.message().serial();
         Located content = original.content();
         if (content.serial() != serial) {
-            revisions.edit(readChange(content), content.timeMillis());
+            revisions.edit(entries.body(channel, content), content.timeMillis());
         }
         if (original.version() > content.serial()) {
-            rows.revisions(serial, content.serial()).forEach(append -> revisions.append(readChange(append)));
+            rows.revisions(serial, content.serial()).forEach(append -> revisions.append(entries.body(channel, append)));
         }
         return revisions.body();
     }
@@ -274,7 +271,9 @@ final class FoldedReader {
     private String name(long target, long hash) {
         String name = reactionNames.getIfPresent(hash);
         if (name == null) {
-            name = readChange(rows.anyReaction(target, hash)).getChange().getReaction();
+            name = entries.body(channel, rows.anyReaction(target, hash))
+                    .getChange()
+                    .getReaction();
             reactionNames.put(hash, name);
         }
         return name;
@@ -286,19 +285,5 @@ final class FoldedReader {
             sliceSerial = message.slice().shardSerial();
         }
         return slice.apply(message.serial());
-    }
-
-    private MessageBody readChange(Located change) {
-        return decode(entries.messages(channel, change.run(), bytes -> {}).apply(change.serial()), change);
-    }
-
-    /** A message may have been erased since the view was taken. The caller then reads again from a new view. */
-    private MessageBody decode(PlacedMessage placed, Located message) {
-        if (ErasedBody.causeOf(placed.body()) != null) {
-            throw new EntryMissingException(message.index(), request.getChannel(), message.serial());
-        }
-        // A copy, so that the page does not keep whole entries in memory.
-        return MessageFields.decode(
-                UnsafeByteOperations.unsafeWrap(placed.body().toByteArray()));
     }
 }

@@ -1,6 +1,11 @@
 package dev.skein.replication.shard.read;
 
+import com.google.protobuf.UnsafeByteOperations;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.replication.shard.change.Located;
 import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.row.ErasedBody;
+import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.store.WeakTable;
 import dev.skein.wire.ChannelKey;
 import java.util.List;
@@ -87,5 +92,23 @@ final class StoredEntries {
         RunMessages messages = RunMessages.read(entries, channel, run);
         cost.accept(messages.entryBytes());
         return messages::at;
+    }
+
+    PlacedMessage placed(ChannelKey channel, Located message) {
+        return messages(channel, message.run(), bytes -> {}).apply(message.serial());
+    }
+
+    MessageBody body(ChannelKey channel, Located message) {
+        return body(channel, placed(channel, message), message);
+    }
+
+    /** A message may have been erased since the view was taken. The caller then reads again from a new view. */
+    static MessageBody body(ChannelKey channel, PlacedMessage placed, Located message) {
+        if (ErasedBody.causeOf(placed.body()) != null) {
+            throw new EntryMissingException(message.index(), channel.toString(), message.serial());
+        }
+        // A copy, so that a page does not keep whole entries in memory.
+        return MessageFields.decode(
+                UnsafeByteOperations.unsafeWrap(placed.body().toByteArray()));
     }
 }

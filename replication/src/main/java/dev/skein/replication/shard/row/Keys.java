@@ -121,6 +121,18 @@ public final class Keys {
     /** End of a pause, its hash: when to remove the row of {@link #PAUSES}. */
     public static final byte PAUSE_ENDS = 'u';
 
+    /** Channel name to its {@code RoomRecord}. From level 8 on, like the next three. See {@code RoomRows}. */
+    public static final byte ROOMS = 'a';
+
+    /** Channel name to the log time of its last original message, in a namespace with participants. */
+    public static final byte ROOM_ACTIVITY = 'b';
+
+    /** Channel name, user to their {@code ParticipantRecord}. */
+    public static final byte PARTICIPANTS = 'c';
+
+    /** User, channel name to when they joined: {@link #PARTICIPANTS} the other way round, and a count for each user. */
+    public static final byte USER_ROOMS = 'h';
+
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
 

@@ -217,4 +217,9 @@ public final class Progress {
             throw new StateBrokenException("policy row is damaged", e);
         }
     }
+
+    /** Whether the shard's channels are rooms with participants. */
+    public boolean hasParticipants() {
+        return policy.getUserRoomsMax() != 0;
+    }
 }

@@ -42,6 +42,12 @@ public final class Refusals {
         return Errors.of(Reason.REASON_STARTING, "the shard has not enabled changes yet");
     }
 
+    public static Error participantsOff(String channel) {
+        return Errors.of(
+                Reason.REASON_PARTICIPANTS_OFF,
+                Checks.text("channel", channel, "one of a namespace with participants"));
+    }
+
     public static Error presenceOff(String channel) {
         return Errors.of(
                 Reason.REASON_PRESENCE_OFF, Checks.text("channel", channel, "one of a namespace with presence"));
