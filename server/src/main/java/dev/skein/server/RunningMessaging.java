@@ -25,6 +25,7 @@ import dev.skein.server.grpc.ConsumerCalls;
 import dev.skein.server.grpc.DeletionCalls;
 import dev.skein.server.grpc.MessagingCalls;
 import dev.skein.server.grpc.PresenceCalls;
+import dev.skein.server.grpc.RoomCalls;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
@@ -101,6 +102,7 @@ final class RunningMessaging implements AutoCloseable {
                 grpc,
                 grpc.patterns(),
                 new ChangeCalls(grpc, services.folded()),
+                new RoomCalls(grpc, services),
                 new PresenceCalls(services),
                 new ConsumerCalls(grpc, groups),
                 new DeletionCalls(services.deleter()),

@@ -111,6 +111,14 @@ public final class Caller implements UserStreams.Stream {
         return caller == null ? SERVICE_SHARE : caller.share();
     }
 
+    /** See {@link ChannelRights#participant}. Without access control, a gateway's client is a guest. */
+    public static @Nullable String participantOf(@Nullable Caller caller, boolean atGateway) {
+        if (caller == null) {
+            return atGateway ? "" : null;
+        }
+        return caller.rights.participant();
+    }
+
     /** How many connections the caller may have on this node, by the options of namespaces. */
     public static int connectionsMaxOf(@Nullable Caller caller) {
         return caller == null || !caller.rights.isUser()

@@ -46,6 +46,12 @@ public record ChangeRights(Caller caller) {
         return read.failure() == null ? mayRead(read.remaining(), named) : read.failure();
     }
 
+    /** Checks a read of a user's rooms in a namespace. It counts towards the quota. */
+    public @Nullable Error mayList(String namespace, String named) {
+        Error denied = caller.mayKnow(namespace);
+        return denied == null ? mayRead(List.of(), named) : denied;
+    }
+
     /** Checks the user that a request names, which may be none. */
     public @Nullable Error mayActAs(String named) {
         return named.isEmpty() || isService() || named.equals(caller.user()) ? null : foreign(named);
@@ -61,7 +67,9 @@ public record ChangeRights(Caller caller) {
         }
         // A service can name any author, so each of its deletions is a moderator's.
         boolean moderates = change.getModerator() || (isService() && change.getKind() == ChangeKind.CHANGE_KIND_DELETE);
-        return moderates ? caller.may(Permission.PERMISSION_DELETE, channel) : null;
+        return moderates && !caller.rights().hasRole(channel)
+                ? caller.may(Permission.PERMISSION_DELETE, channel)
+                : null;
     }
 
     /** Guests cannot be told apart, so none of them owns a message. */

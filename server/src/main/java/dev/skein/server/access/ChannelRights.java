@@ -96,6 +96,39 @@ public final class ChannelRights {
         return caller.user();
     }
 
+    /**
+     * The user who must be a participant where a namespace has them; null for a service. The room's shard then decides
+     * at the serial of each write and read, because only it knows who takes part there.
+     */
+    public @Nullable String participant() {
+        return new ChangeRights(caller).isService() ? null : caller.user();
+    }
+
+    /** Refuses a participant what a room's shard cannot check, such as a pattern or the deletion of a range. */
+    public @Nullable Error mayBypassRooms(String namespace, String what) {
+        return participant() == null || !access.namespace(namespace).getRooms().getParticipants()
+                ? null
+                : Errors.of(
+                        Reason.REASON_PERMISSION_DENIED,
+                        Checks.text("namespace", namespace, "one without participants, or a service, for " + what));
+    }
+
+    /** The same for a channel. An invalid name is refused elsewhere. */
+    public @Nullable Error mayBypassRoom(String written, String what) {
+        return mayBypassRooms(namespaceOf(written).getName(), what);
+    }
+
+    /** Whether the caller's role in the room decides about moderation, in place of the permission {@code delete}. */
+    boolean hasRole(String written) {
+        return participant() != null && namespaceOf(written).getRooms().getParticipants();
+    }
+
+    /** Whether a list of rooms may show what a room contains. It asks no hook. */
+    public boolean mayPreview(String written) {
+        return denial(Permission.PERMISSION_HISTORY, written) == null
+                && !needsHook(Permission.PERMISSION_HISTORY, written);
+    }
+
     /** Whether the caller builds its own sections and may not act for others. The gateway names its clients itself. */
     boolean sendsAsItself() {
         return gateway == null && !new ChangeRights(caller).isService();
@@ -240,6 +273,7 @@ public final class ChannelRights {
     @Nullable
     Error mayEnter(String written, boolean withData) {
         Error denied = mayContinue(PERMISSION_PRESENCE, written);
+        denied = denied == null ? mayBypassRoom(written, "presence at the gRPC port") : denied;
         if (denied != null || !isUser()) {
             return denied;
         }
@@ -309,7 +343,7 @@ public final class ChannelRights {
     private @Nullable Error mayFollowAll(ChannelPattern channels) {
         Error problem = caller.problem();
         if (problem != null || caller.grant().capabilities().hasOnAll(PERMISSION_SUBSCRIBE, channels)) {
-            return problem;
+            return problem == null ? mayBypassRooms(channels.namespace(), "a pattern or a group") : problem;
         }
         return UserRules.denied(
                 PERMISSION_SUBSCRIBE,
@@ -350,10 +384,14 @@ public final class ChannelRights {
     }
 
     private boolean hasChanges(String written) {
+        return namespaceOf(written).getChanges();
+    }
+
+    private NamespaceSpec namespaceOf(String written) {
         try {
-            return access.namespace(lookUp(written).name().namespace()).getChanges();
+            return access.namespace(lookUp(written).name().namespace());
         } catch (IllegalArgumentException invalid) {
-            return false;
+            return NamespaceSpec.getDefaultInstance();
         }
     }
 

@@ -23,6 +23,7 @@ import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.admin.v1.RoomOptions;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
+import dev.skein.replication.control.RoomRules;
 import dev.skein.wire.Presets;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +168,13 @@ final class NamespaceKeys {
         }
         if (spec.getChanges() && spec.getRetention().getLatestPerKey()) {
             section.refuse(CHANGES, true, "false, because retention.latestPerKey is set");
+        }
+        if (RoomRules.conflict(spec.build()) != null) {
+            section.section(ROOMS)
+                    .refuse(
+                            RoomKeys.PARTICIPANTS,
+                            true,
+                            "false without changes, or with retention.forgetChannelsAfter");
         }
         return spec.build();
     }

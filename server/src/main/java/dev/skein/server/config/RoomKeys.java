@@ -28,6 +28,8 @@ final class RoomKeys {
             .help("Ephemeral messages bypass the log, and are not ordered with stored ones.");
     static final Option<Boolean> NORMALIZE = ROOMS.value("normalizeReactions", false, ValueType.FLAG)
             .help("An emoji with and without U+FE0F is one reaction.");
+    static final Option<Boolean> PARTICIPANTS = ROOMS.value("participants", false, ValueType.FLAG)
+            .help("Only a room's participants and services may read and write it. Fixed at creation; needs `changes`.");
     // spotless:on
 
     private RoomKeys() {}
@@ -44,7 +46,8 @@ final class RoomKeys {
                 .setCompactAfterMs(section.get(COMPACT_AFTER, ofMillis(preset.getCompactAfterMs()))
                         .toMillis())
                 .setEphemeralInMemory(section.get(IN_MEMORY, preset.getEphemeralInMemory()))
-                .setNormalizeReactions(section.get(NORMALIZE, preset.getNormalizeReactions()));
+                .setNormalizeReactions(section.get(NORMALIZE, preset.getNormalizeReactions()))
+                .setParticipants(section.get(PARTICIPANTS));
         rooms.getAllFields().forEach((field, value) -> {
             if (value.equals(field.getDefaultValue())) {
                 rooms.clearField(field);

@@ -54,7 +54,8 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
                 () -> ofCall.unread(read, request.getLocal(), user));
     }
 
-    private static String user(String named) {
+    /** The user that the present call means. */
+    static String user(String named) {
         Caller caller = Caller.ofCall();
         return caller == null ? named : new ChangeRights(caller).user(named);
     }

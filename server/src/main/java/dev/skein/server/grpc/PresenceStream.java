@@ -284,7 +284,11 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void watch(long requestId, String written) {
-        Place place = allowed(written, caller == null ? null : caller.mayAsk(written));
+        Error denied = caller == null ? null : caller.mayAsk(written);
+        if (denied == null && caller != null) {
+            denied = caller.rights().mayBypassRoom(written, "presence at the gRPC port");
+        }
+        Place place = allowed(written, denied);
         checkRoom(place.channel());
         onceApproved(requestId, place, () -> watch(requestId, place));
     }

@@ -227,6 +227,11 @@ final class SessionSubscriptions implements Outlet {
     }
 
     @Override
+    public @Nullable String participant() {
+        return Caller.participantOf(caller, false);
+    }
+
+    @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
         session.frames.send(ServerFrame.newBuilder()
                 .setSubscribed(Subscribed.newBuilder()

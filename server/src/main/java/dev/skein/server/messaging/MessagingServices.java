@@ -23,15 +23,20 @@ import dev.skein.server.messaging.publish.PublishShares;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.publish.WriteLimits;
+import dev.skein.server.messaging.room.RoomLists;
+import dev.skein.server.messaging.room.RoomReads;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
+import dev.skein.server.messaging.source.Admissions;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.messaging.source.RoomSource;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.messaging.summary.ViewerCounts;
 import dev.skein.server.messaging.summary.ViewerTotals;
 import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
@@ -61,6 +66,8 @@ public final class MessagingServices implements AutoCloseable {
     private final Sources sources;
     private final Fanout fanout;
     private final FoldedReads folded;
+    private final RoomReads rooms;
+    private final RoomLists roomLists;
     private final ViewerTotals viewerTotals;
     private final ChannelDeleter deleter;
     private final PresenceDesk presence;
@@ -114,8 +121,11 @@ public final class MessagingServices implements AutoCloseable {
                 new PublishShares(unanswered),
                 new EphemeralRelay(parts.replication, calls, readers, loops.of(1), parts.time));
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
-        ChannelReads reads = new ChannelReads(sources, calls, loops, parts.time());
-        folded = new FoldedReads(shards, calls, readers, loops, parts.time());
+        rooms = new RoomReads(shards, new RoomSource(calls, readers, loops), Requester.NODE);
+        roomLists = new RoomLists(rooms, loops.of(4), ByteBudget.ofHeap());
+        Admissions admissions = new Admissions(shards, rooms.source(), parts.time);
+        ChannelReads reads = new ChannelReads(sources, calls, admissions, loops, parts.time());
+        folded = new FoldedReads(shards, rooms.source(), admissions, parts.time());
         viewerTotals = new ViewerTotals(parts.time);
         fanout = new Fanout(
                 parts.self.clusterId(),
@@ -158,8 +168,7 @@ public final class MessagingServices implements AutoCloseable {
                 proposals.counts(),
                 viewerTotals,
                 publishing.relay(),
-                readers,
-                loops,
+                rooms.source(),
                 gateway);
     }
 
@@ -202,6 +211,15 @@ public final class MessagingServices implements AutoCloseable {
 
     public FoldedReads folded() {
         return folded;
+    }
+
+    /** On behalf of the node itself. */
+    public RoomReads rooms() {
+        return rooms;
+    }
+
+    public RoomLists roomLists() {
+        return roomLists;
     }
 
     public ChannelDeleter deleter() {

@@ -58,6 +58,7 @@ public final class UserErasure {
             "messages that name no author: from services, deletion notices, and some gRPC publishes before level 8",
             "edits that the user made as a moderator, until their messages are deleted",
             "namespaces deleted in the last 10 minutes, which nodes erase by themselves",
+            "descriptions of rooms that the user wrote",
             "channel names, message ids, and hashes of the name and of reactions in the index",
             "the name in the audit log, the list of revoked tokens and the nodes' own log output",
             "the disks of removed nodes, and blocks that the file system or the device has freed");
@@ -206,8 +207,14 @@ public final class UserErasure {
         }
         ShardId shard = new ShardId(name(namespace), cursor.getShard());
         if (!cursor.hasAfter()) {
-            return messages.extent(shard)
-                    .thenAccept(extent -> cursor.setAfter(extent.getThrough()).setThrough(extent.getLastShardSerial()));
+            // The changes that take the user out of rooms name them, so the search must include those.
+            return (namespace.getSpec().getRooms().getParticipants()
+                            ? messages.leaveSomeRooms(shard)
+                            : CompletableFuture.completedFuture(false))
+                    .thenCompose(more -> more
+                            ? CompletableFuture.completedFuture(null)
+                            : messages.extent(shard).thenAccept(extent -> cursor.setAfter(extent.getThrough())
+                                    .setThrough(extent.getLastShardSerial())));
         }
         if (cursor.getAfter().getShardSerial() >= cursor.getThrough()) {
             cursor.setShard(shard.number() + 1).clearAfter();

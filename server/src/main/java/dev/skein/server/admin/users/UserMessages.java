@@ -12,14 +12,19 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.PatternEvent;
 import dev.skein.proto.client.v1.PatternEvents;
 import dev.skein.proto.client.v1.PatternPosition;
+import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.node.v1.RankQuery;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.ReplicationException;
 import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Authors;
 import dev.skein.wire.SectionView;
@@ -46,6 +51,26 @@ record UserMessages(MessagingServices messaging, String user) {
     CompletableFuture<Found> find(ShardId shard, PatternPosition after) {
         return scan(shard, ScanShardRequest.newBuilder().setAfter(after))
                 .thenCompose(page -> messaging.readers().read(() -> filter(page)));
+    }
+
+    /** Makes some rooms of a shard forget the user. Completes with false once none knows them. */
+    CompletableFuture<Boolean> leaveSomeRooms(ShardId shard) {
+        ReadRoomsRequest.Builder query = ReadRoomsRequest.newBuilder()
+                .setConfirm(true)
+                .setUser(user)
+                .setRank(RankQuery.newBuilder().setFormer(true).setLimit(FOUND_MAX));
+        Change.Builder forget = Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM);
+        forget.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_FORGET).setUser(user);
+        return messaging.rooms().source().read(shard, query, Requester.NODE).thenCompose(found -> {
+            CompletableFuture<?>[] all = found.getRankedList().stream()
+                    .map(room -> publish(room.getChannel(), forget).thenAccept(outcome -> {
+                        if (outcome instanceof PublishOutcome.Refused refused) {
+                            throw new ReplicationException(refused.error());
+                        }
+                    }))
+                    .toArray(CompletableFuture<?>[]::new);
+            return CompletableFuture.allOf(all).thenApply(done -> all.length > 0);
+        });
     }
 
     /** Completes with how many of them were still there. */
@@ -112,26 +137,25 @@ record UserMessages(MessagingServices messaging, String user) {
 
     /** Removing a moderator's edit would bring back what it has replaced. */
     private boolean isErased(MessageBody body) {
-        return Authors.user(body).equals(user)
+        return (Authors.user(body).equals(user)
+                        || body.getChange().getRoom().getUser().equals(user))
                 && !(body.getChange().getModerator() && body.getChange().getKind() == ChangeKind.CHANGE_KIND_EDIT);
     }
 
     /** A change also takes the message off the screens that show it. False if it was refused, for whatever reason. */
     private CompletableFuture<Boolean> announce(PatternEvent event, Change.Builder deletion) {
+        return publish(event.getChannel(), deletion).thenApply(outcome -> outcome instanceof PublishOutcome.Accepted);
+    }
+
+    private CompletableFuture<PublishOutcome> publish(String channel, Change.Builder change) {
         Section.Builder section = Section.newBuilder();
-        section.addChannelsBuilder()
-                .setChannel(event.getChannel())
-                .addMessagesBuilder()
-                .setChange(deletion);
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        Loop loop = messaging.loops().of(event.getChannel().hashCode());
+        section.addChannelsBuilder().setChannel(channel).addMessagesBuilder().setChange(change);
+        CompletableFuture<PublishOutcome> done = new CompletableFuture<>();
+        Loop loop = messaging.loops().of(channel.hashCode());
         loop.execute(() -> {
             try {
                 new Publisher(messaging.publishing(), loop)
-                        .publish(
-                                SectionView.of(section.build().toByteString()),
-                                PUBLISH_MILLIS,
-                                outcome -> done.complete(outcome instanceof PublishOutcome.Accepted));
+                        .publish(SectionView.of(section.build().toByteString()), PUBLISH_MILLIS, done::complete);
             } catch (InvalidProtocolBufferException impossible) {
                 done.completeExceptionally(impossible);
             }

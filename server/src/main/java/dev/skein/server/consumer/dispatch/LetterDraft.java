@@ -23,6 +23,7 @@ import dev.skein.server.consumer.letters.LetterSources;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
 import dev.skein.wire.SectionView;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -163,10 +164,9 @@ final class LetterDraft {
         }
         if (withContent && original.hasChange()) {
             Change change = original.getChange();
+            String detail = change.hasRoom() ? RoomChanges.word(change.getRoom().getAction()) : change.getReaction();
             body.addHeaders(header(
-                    "change",
-                    (ChangeKinds.word(change.getKind()) + " " + change.getTarget() + " " + change.getReaction())
-                            .strip()));
+                    "change", (ChangeKinds.word(change.getKind()) + " " + change.getTarget() + " " + detail).strip()));
         }
         return body;
     }

@@ -13,10 +13,12 @@ import dev.skein.proto.client.v1.Delivery;
 import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -148,6 +150,35 @@ final class Batch {
         json.writeNumberField("target", change.getTarget());
         json.writeStringField("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
         json.writeBooleanField("moderator", change.getModerator());
+        if (change.hasRoom()) {
+            writeRoomChange(json, change.getRoom());
+        }
+        json.writeEndObject();
+    }
+
+    /** With the gateway's names. */
+    private static void writeRoomChange(JsonGenerator json, RoomChange change) throws IOException {
+        json.writeObjectFieldStart("room");
+        json.writeStringField("action", RoomChanges.word(change.getAction()));
+        if (!change.getUser().isEmpty()) {
+            json.writeStringField("user", change.getUser());
+        }
+        if (RoomChanges.isKnown(change.getRole())) {
+            json.writeStringField("role", RoomChanges.word(change.getRole()));
+        }
+        if (change.getMuteMs() != 0) {
+            json.writeNumberField("mute_ms", change.getMuteMs());
+        }
+        if (change.hasOpen()) {
+            json.writeBooleanField("open", change.getOpen());
+        }
+        if (change.hasHideHistory()) {
+            json.writeBooleanField("hide_history", change.getHideHistory());
+        }
+        if (!change.getDescription().isEmpty()) {
+            json.writeFieldName("description");
+            json.writeRawValue(change.getDescription());
+        }
         json.writeEndObject();
     }
 

@@ -8,8 +8,12 @@ import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
+import dev.skein.proto.edge.v1.ApiParticipantsRequest;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
+import dev.skein.proto.edge.v1.ApiReactionsRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
+import dev.skein.proto.edge.v1.ApiRoomRequest;
+import dev.skein.proto.edge.v1.ApiRoomsRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
 import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
@@ -24,6 +28,7 @@ import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.FoldedHistories;
 import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
+import dev.skein.server.gateway.channel.RoomMethods;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
@@ -119,6 +124,35 @@ final class ApiMethods {
         return read(new ChangeRights(caller).mayCount(read, request.getUser()), () -> new FoldedHistories(
                         parts, Requester.of(caller))
                 .unread(read, Refusal::of, request.getLocal(), request.getUser()));
+    }
+
+    CompletableFuture<ApiAnswer> room(Caller caller, ApiRoomRequest request) {
+        String channel;
+        try {
+            channel = RoomMethods.channelOf(request, request.getUser());
+        } catch (IllegalArgumentException invalid) {
+            return ApiAnswer.badRequest(String.valueOf(invalid.getMessage()));
+        }
+        return read(new ChangeRights(caller).mayRead(List.of(channel), request.getUser()), () -> rooms(caller)
+                .describe(request, request.getUser()));
+    }
+
+    CompletableFuture<ApiAnswer> participants(Caller caller, ApiParticipantsRequest request) {
+        return read(caller.mayRead(request.getChannel()), () -> rooms(caller).participants(request));
+    }
+
+    CompletableFuture<ApiAnswer> reactions(Caller caller, ApiReactionsRequest request) {
+        return read(caller.mayRead(request.getChannel()), () -> rooms(caller).reactions(request));
+    }
+
+    CompletableFuture<ApiAnswer> rooms(Caller caller, ApiRoomsRequest request) {
+        return read(new ChangeRights(caller).mayList(request.getNamespace(), request.getUser()), () -> rooms(caller)
+                .list(request, request.getUser())
+                .thenApply(page -> RoomMethods.written(page, caller)));
+    }
+
+    private RoomMethods rooms(Caller caller) {
+        return new RoomMethods(parts, Requester.of(caller));
     }
 
     private static <T extends Message> CompletableFuture<ApiAnswer> read(

@@ -12,6 +12,8 @@ import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.messaging.room.RoomLists;
+import dev.skein.server.messaging.room.RoomReads;
 import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.Neighbours;
@@ -36,6 +38,8 @@ import java.util.random.RandomGenerator;
  * @param publishing to publish
  * @param fanout to subscribe and to read
  * @param folded to read folded history and unread counts
+ * @param rooms to read rooms and their participants
+ * @param roomLists to keep lists of rooms current
  * @param readTurns bounds the reads that run for a user, by share
  * @param slices share the time of each event loop among users
  * @param deleter to purge channels
@@ -57,6 +61,8 @@ public record EdgeParts(
         Publisher.Parts publishing,
         Fanout fanout,
         FoldedReads folded,
+        RoomReads rooms,
+        RoomLists roomLists,
         Turns<Long> readTurns,
         Map<Loop, TimeSlices> slices,
         ChannelDeleter deleter,
@@ -87,6 +93,8 @@ public record EdgeParts(
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),
                 messaging.folded(),
+                messaging.rooms(),
+                messaging.roomLists(),
                 new Turns<>(EdgeLimits.READS_IN_FLIGHT_MAX),
                 Maps.toMap(
                         messaging.loops().all(),

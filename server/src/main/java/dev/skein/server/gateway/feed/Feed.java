@@ -275,6 +275,11 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     }
 
     @Override
+    public @Nullable String participant() {
+        return Caller.participantOf(caller, true);
+    }
+
+    @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
         started = true;
         sink.begins(new FeedPosition(epoch, serial));

@@ -37,8 +37,11 @@ public final class ApiChanges {
                 "change.epoch",
                 Printable.excerpt(change.getEpoch()),
                 "one that publish or history has returned");
-        return Change.newBuilder()
-                .setKind(kind)
+        Change.Builder parsed = Change.newBuilder();
+        if (change.hasRoom() || kind == ChangeKind.CHANGE_KIND_ROOM) {
+            parsed.setRoom(ApiRooms.parse(change.getRoom()));
+        }
+        return parsed.setKind(kind)
                 .setTarget(change.getTarget())
                 .setReaction(change.getReaction())
                 .setExpectedVersion(change.getExpectedVersion())
@@ -56,8 +59,11 @@ public final class ApiChanges {
 
     /** A change as hooks and feeds show it. */
     public static ApiChange written(Change change) {
-        return ApiChange.newBuilder()
-                .setKind(ChangeKinds.word(change.getKind()))
+        ApiChange.Builder written = ApiChange.newBuilder();
+        if (change.hasRoom()) {
+            written.setRoom(ApiRooms.written(change.getRoom()));
+        }
+        return written.setKind(ChangeKinds.word(change.getKind()))
                 .setTarget(change.getTarget())
                 .setReaction(change.getReaction())
                 .setExpectedVersion(change.getExpectedVersion())
@@ -135,7 +141,7 @@ public final class ApiChanges {
                 .build();
     }
 
-    private static ApiPublication folded(FoldedMessage message, long epoch) {
+    static ApiPublication folded(FoldedMessage message, long epoch) {
         ApiPublication.Builder folded =
                 Publications.forApi(Publications.of(message.getMessage(), epoch), Codecs.JSON).toBuilder()
                         .setVersion(message.getVersion())

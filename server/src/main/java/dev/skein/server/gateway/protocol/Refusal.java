@@ -24,7 +24,10 @@ public enum Refusal {
     NOT_AUTHOR(193, false, "not the author"),
     VERSION_CONFLICT(194, false, "version conflict"),
     TOO_MANY_CHANGES(195, false, "too many changes"),
-    SLOW_MODE(196, false, "slow mode");
+    SLOW_MODE(196, false, "slow mode"),
+    NOT_PARTICIPANT(197, false, "not a participant"),
+    MUTED(198, false, "muted"),
+    ROOM_CONFLICT(199, false, "room conflict");
 
     private final int code;
     private final boolean temporary;
@@ -70,8 +73,9 @@ public enum Refusal {
             case REASON_CREDENTIAL_EXPIRED -> TOKEN_EXPIRED;
             case REASON_OVERLOADED, REASON_QUOTA_EXCEEDED, REASON_DISK_FULL, REASON_TOO_MANY_MEMBERS ->
                 TOO_MANY_REQUESTS;
-            case REASON_PRESENCE_OFF, REASON_CHANGES_OFF, REASON_FEATURE_LEVEL_TOO_LOW -> NOT_AVAILABLE;
-            case REASON_TOO_MANY_SUBSCRIPTIONS -> LIMIT_EXCEEDED;
+            case REASON_PRESENCE_OFF, REASON_CHANGES_OFF, REASON_PARTICIPANTS_OFF, REASON_FEATURE_LEVEL_TOO_LOW ->
+                NOT_AVAILABLE;
+            case REASON_TOO_MANY_SUBSCRIPTIONS, REASON_ROOM_LIMIT -> LIMIT_EXCEEDED;
             case REASON_WRONG_EPOCH, REASON_FUTURE_POSITION, REASON_POSITION_LOST -> UNRECOVERABLE_POSITION;
             case REASON_SEQUENCE_GAP, REASON_UNKNOWN_PRODUCER -> OUT_OF_SEQUENCE;
             case REASON_SEQUENCE_REUSED, REASON_SEQUENCE_TOO_OLD -> SEQUENCE_USED;
@@ -80,6 +84,9 @@ public enum Refusal {
             case REASON_VERSION_CONFLICT -> VERSION_CONFLICT;
             case REASON_TOO_MANY_CHANGES -> TOO_MANY_CHANGES;
             case REASON_SLOW_MODE -> SLOW_MODE;
+            case REASON_NOT_PARTICIPANT -> NOT_PARTICIPANT;
+            case REASON_MUTED -> MUTED;
+            case REASON_ROOM_CONFLICT -> ROOM_CONFLICT;
             default -> INTERNAL;
         };
     }

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.protocol;
 
+import dev.skein.proto.client.v1.OwnChange;
 import dev.skein.proto.client.v1.Summary;
 import dev.skein.proto.client.v1.SummaryOptions;
 import dev.skein.proto.edge.v1.ChannelSummary;
@@ -7,6 +8,7 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.edge.v1.SummaryRequest;
+import dev.skein.proto.edge.v1.UserChange;
 import dev.skein.server.messaging.summary.SharedSummary;
 import dev.skein.wire.ChangeKinds;
 
@@ -52,11 +54,22 @@ public final class SummaryPushes {
         summary.getExpiriesList().forEach(expiry -> written.addExpiriesBuilder()
                 .setOffset(expiry.getSerial())
                 .setExpiresInMs(expiry.getExpiresInMs()));
-        summary.getOwnList().forEach(own -> written.addOwnBuilder()
+        summary.getOwnList().forEach(own -> written.addOwn(written(own)));
+        summary.getRoomEventsList().forEach(event -> written.addRoomEventsBuilder()
+                .setOffset(event.getSerial())
+                .setAuthor(event.getAuthor())
+                .setRoom(ApiRooms.written(event.getChange())));
+        return written.setMoreRoomEvents(summary.getMoreRoomEvents());
+    }
+
+    private static UserChange.Builder written(OwnChange own) {
+        UserChange.Builder written = UserChange.newBuilder()
                 .setOffset(own.getSerial())
                 .setKind(ChangeKinds.word(own.getChange().getKind()))
                 .setTarget(own.getChange().getTarget())
-                .setReaction(own.getChange().getReaction()));
-        return written;
+                .setReaction(own.getChange().getReaction());
+        return own.getChange().hasRoom()
+                ? written.setRoom(ApiRooms.written(own.getChange().getRoom()))
+                : written;
     }
 }

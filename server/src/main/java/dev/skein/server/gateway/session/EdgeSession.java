@@ -180,7 +180,8 @@ public final class EdgeSession implements Live {
                 this::answered);
         this.order = new CommandOrder(loop, channels, this::further);
         this.asking = new Asking(parts, loop, session);
-        this.rpcs = new RpcDispatcher(parts, session, asking);
+        this.rpcs =
+                new RpcDispatcher(parts, session, asking, new SessionRooms(parts, session, asking, transport::isReady));
         this.tokens = new ChannelTokens(parts, session);
         this.served = new ServerSubscriptions(session, channels, parts.shards());
         this.orders = new SessionOrders(parts, session, channels);
@@ -613,6 +614,7 @@ public final class EdgeSession implements Live {
         credential.close();
         order.close();
         asking.close();
+        rpcs.rooms().close();
         early.clear();
         served.close();
         channels.close();

@@ -47,6 +47,9 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     /** Ended for good. */
     private static final Unsubscribe BY_SERVER = unsubscribe(2000, "server unsubscribe");
 
+    /** Ended for good, because the user has left the room or was removed. */
+    private static final Unsubscribe NOT_PARTICIPANT = unsubscribe(2197, "not a participant");
+
     /** Ended by the service; the client subscribes again from its position. */
     private static final Unsubscribe INSUFFICIENT_STATE = unsubscribe(2500, "insufficient state");
 
@@ -392,7 +395,9 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
         Reason reason = error == null ? Reason.REASON_UNSPECIFIED : error.getReason();
         boolean live = phase == Phase.LIVE;
         endSource();
-        if (live) {
+        if (live && reason == Reason.REASON_NOT_PARTICIPANT) {
+            end(NOT_PARTICIPANT);
+        } else if (live) {
             endByService();
         } else if (recovering && Refusal.of(reason) == Refusal.UNRECOVERABLE_POSITION) {
             beginAnew();

@@ -19,6 +19,11 @@ enum ReservedMethod {
     HISTORY("skein.history"),
     FOLDED_HISTORY("skein.folded_history"),
     UNREAD("skein.unread"),
+    ROOM("skein.room"),
+    PARTICIPANTS("skein.participants"),
+    REACTIONS("skein.reactions"),
+    ROOMS("skein.rooms"),
+    WATCH_ROOMS("skein.watch_rooms"),
     GATEWAYS("skein.gateways"),
     PING("skein.ping");
 

@@ -6,14 +6,18 @@ import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
-import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
+import dev.skein.proto.edge.v1.ApiParticipantsRequest;
+import dev.skein.proto.edge.v1.ApiReactionsRequest;
+import dev.skein.proto.edge.v1.ApiRoomRequest;
+import dev.skein.proto.edge.v1.ApiRoomsRequest;
 import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.RPCRequest;
 import dev.skein.proto.edge.v1.RpcHistoryRequest;
 import dev.skein.proto.edge.v1.RpcHistoryResult;
 import dev.skein.proto.edge.v1.RpcPublishRequest;
+import dev.skein.proto.edge.v1.RpcWatchRoomsRequest;
 import dev.skein.server.access.PartialRead;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.FoldedHistories;
@@ -27,7 +31,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Checks and runs the {@link ReservedMethod}s, and passes other RPCs on to the hook. Used on the session's loop. */
-record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
+record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, SessionRooms rooms) {
 
     void call(int commandId, RPCRequest request) {
         ReservedMethod method = ReservedMethod.of(request);
@@ -56,6 +60,31 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                     unread(
                             commandId,
                             ReservedMethod.read(request, ApiUnreadRequest.newBuilder())
+                                    .build());
+                case ROOM ->
+                    rooms.describe(
+                            commandId,
+                            ReservedMethod.read(request, ApiRoomRequest.newBuilder())
+                                    .build());
+                case PARTICIPANTS ->
+                    rooms.participants(
+                            commandId,
+                            ReservedMethod.read(request, ApiParticipantsRequest.newBuilder())
+                                    .build());
+                case REACTIONS ->
+                    rooms.reactions(
+                            commandId,
+                            ReservedMethod.read(request, ApiReactionsRequest.newBuilder())
+                                    .build());
+                case ROOMS ->
+                    rooms.list(
+                            commandId,
+                            ReservedMethod.read(request, ApiRoomsRequest.newBuilder())
+                                    .build());
+                case WATCH_ROOMS ->
+                    rooms.watch(
+                            commandId,
+                            ReservedMethod.read(request, RpcWatchRoomsRequest.newBuilder())
                                     .build());
                 case GATEWAYS ->
                     reply(commandId, GatewayList.of(parts, session.client().id()));
@@ -94,7 +123,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
 
     private void folded(int commandId, ApiFoldedHistoryRequest request) {
         requireChannel(request.getChannel());
-        String user = user(request.getUser());
+        String user = session.credential().userUnlessNamed(request.getUser());
         asking.readAll(
                 commandId,
                 new PartialRead<>(List.of(request.getChannel())),
@@ -106,7 +135,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
     private void unread(int commandId, ApiUnreadRequest request) {
         int count = request.getChannelsCount();
         Checks.check(count <= Limits.UNREAD_CHANNELS_MAX, "channels", count, "1 to " + Limits.UNREAD_CHANNELS_MAX);
-        String user = user(request.getUser());
+        String user = session.credential().userUnlessNamed(request.getUser());
         PartialRead<Error> read = new PartialRead<>(request.getChannelsList());
         asking.readAll(
                 commandId,
@@ -115,11 +144,6 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                 () -> new FoldedHistories(parts, session.credential().requester())
                         .unread(read, Function.identity(), request.getLocal(), user),
                 counts -> reply(commandId, counts));
-    }
-
-    private String user(String named) {
-        Checks.check(named.isEmpty(), "user", Printable.excerpt(named), "none: a client reads as its own user");
-        return session.credential().user();
     }
 
     private static RpcHistoryResult result(Histories.Answer.Page page) {

@@ -188,6 +188,11 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     }
 
     @Override
+    public @Nullable String participant() {
+        return Caller.participantOf(session.credential().caller(), true);
+    }
+
+    @Override
     public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
         of(subscription, mine -> mine.started(epoch, serial, lastSerial));
     }
@@ -220,7 +225,9 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     @Override
     public void gap(Subscription subscription, long epoch, long first, long last, GapCause cause) {
         // The protocol has no gap event. Messages that were removed on purpose are not a loss, so recovery goes on.
-        if (cause != GapCause.GAP_CAUSE_DELETED && cause != GapCause.GAP_CAUSE_SUPERSEDED) {
+        if (cause != GapCause.GAP_CAUSE_DELETED
+                && cause != GapCause.GAP_CAUSE_SUPERSEDED
+                && cause != GapCause.GAP_CAUSE_BEFORE_JOIN) {
             of(subscription, EdgeSubscription::gap);
         }
     }

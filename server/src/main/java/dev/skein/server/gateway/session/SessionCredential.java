@@ -1,5 +1,7 @@
 package dev.skein.server.gateway.session;
 
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.AccessControl;
@@ -54,7 +56,7 @@ final class SessionCredential {
 
     /** For the client's reads, which end with the session. */
     Requester requester() {
-        return new Requester(Caller.shareOf(caller), lifetime);
+        return new Requester(Caller.shareOf(caller), lifetime, Caller.participantOf(caller, true));
     }
 
     ConnectionClaims claims() {
@@ -64,6 +66,12 @@ final class SessionCredential {
     /** Who the client is; empty when nobody asked. */
     String user() {
         return caller == null ? "" : caller.user();
+    }
+
+    /** @throws IllegalArgumentException if a request names a user */
+    String userUnlessNamed(String named) {
+        Checks.check(named.isEmpty(), "user", Printable.excerpt(named), "none: a client reads as its own user");
+        return user();
     }
 
     /** Whether the client may come in; if not, it has been told. */

@@ -72,6 +72,9 @@ public final class ChannelDeleter {
     public Supplier<CompletableFuture<DeleteMessagesResponse>> prepare(
             @Nullable Caller caller, DeleteMessagesRequest request) {
         Error denied = caller == null ? null : caller.may(Permission.PERMISSION_DELETE, request.getChannel());
+        if (denied == null && caller != null) {
+            denied = caller.rights().mayBypassRoom(request.getChannel(), "a deletion that is no change");
+        }
         if (denied != null) {
             return refused(denied);
         }

@@ -44,6 +44,7 @@ final class ChannelTail {
     private final String channel;
     private final ShardId shard;
     private final TailView all;
+    private final RoomPasses passes = new RoomPasses();
     private final Sources sources;
     private final Loop loop;
     private final Backoff backoff;
@@ -92,6 +93,10 @@ final class ChannelTail {
 
     TailView all() {
         return all;
+    }
+
+    RoomPasses passes() {
+        return passes;
     }
 
     /** The messages that summarised subscriptions get. */
@@ -269,12 +274,14 @@ final class ChannelTail {
     }
 
     private void start(ChannelExtent extent) {
+        passes.started(extent);
         forEachRing(ring -> ring.started(extent));
         summarise(summaries -> summaries.started(extent.epoch(), extent.lastSerial()));
     }
 
     /** Summarised subscriptions get ephemeral messages together with a summary, which saves a write to each socket. */
     private void append(TailBatch batch) {
+        passes.appended(batch);
         all.ring().append(batch);
         Growth thinned = views.size() == 1 ? Growth.NONE : views.get(1).ring().append(batch);
         summarise(summaries -> summaries.appended(batch));

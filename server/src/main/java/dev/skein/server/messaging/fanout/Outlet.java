@@ -19,6 +19,10 @@ public interface Outlet {
         return Caller.SERVICE_SHARE;
     }
 
+    /** See {@link dev.skein.server.access.ChannelRights#participant}. */
+    @Nullable
+    String participant();
+
     /**
      * The subscription has started.
      *

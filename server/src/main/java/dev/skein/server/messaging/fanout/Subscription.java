@@ -17,6 +17,9 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.room.RoomRefusals;
+import dev.skein.server.messaging.source.Admission;
+import dev.skein.server.messaging.source.Admissions;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.Positions;
@@ -46,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * and costs nothing.
  *
  * <p>A summarised subscription reads a second ring, which lacks reactions and read markers and is not woken for them.
+ *
+ * <p>In a room with participants, a user's subscription sends only what its {@link RoomGate} allows.
  */
 public final class Subscription {
 
@@ -72,6 +77,11 @@ public final class Subscription {
     private final boolean summarised;
 
     private final Context.CancellableContext lifetime = Context.ROOT.withCancellation();
+
+    private final @Nullable RoomGate gate;
+
+    /** The gate's latest, for what it hides. */
+    private @Nullable Admission admission;
 
     private Phase phase = Phase.STARTING;
     private long demand;
@@ -117,6 +127,12 @@ public final class Subscription {
         TailView view = summarised ? tail.thinned() : tail.all();
         this.ring = view.ring();
         this.readers = view.readers(loop);
+        String user = outlet.participant();
+        Requester client = new Requester(share, lifetime, user);
+        Admissions admissions = parts.reads.admissions();
+        this.gate = user != null && admissions.apply(shard, client)
+                ? new RoomGate(admissions, tail.located(), client, tail.passes().open(user))
+                : null;
     }
 
     private static SummaryCursor cursor(Parts parts, SummaryOptions options, ChannelTail tail) {
@@ -165,6 +181,9 @@ public final class Subscription {
             if (summaries != null) {
                 summaries.close();
             }
+            if (gate != null) {
+                gate.pass().close();
+            }
             parts.tails.release(tail.located(), share);
         }
     }
@@ -178,7 +197,13 @@ public final class Subscription {
         if (phase == Phase.LIVE && tail.isDeleted()) {
             end(ShardMap.deleted(channel.namespace()));
         }
+        if (phase == Phase.LIVE && gate != null && next > gate.pass().endsAt()) {
+            end(RoomRefusals.notParticipant(channel.full()));
+        }
         if (phase != Phase.LIVE || reading || demand == 0 || !adopt(ring.epoch())) {
+            return false;
+        }
+        if (gate != null && !isAdmitted(gate)) {
             return false;
         }
         if (slot == TailRing.NOT_COVERED) {
@@ -190,13 +215,47 @@ public final class Subscription {
         return slot == TailRing.NOT_COVERED ? skipToEnd() || readStore(pump) : takeFromRing();
     }
 
+    /** If not, it asks for an admission, and is pumped again afterwards. */
+    private boolean isAdmitted(RoomGate present) {
+        Admission current = present.pass().current(epoch);
+        if (current != null) {
+            admission = current;
+            skip(next, current.firstSerial() - 1, GapCause.GAP_CAUSE_BEFORE_JOIN);
+            return phase == Phase.LIVE;
+        }
+        reading = true;
+        present.admit(next - 1)
+                .whenComplete((granted, failure) -> loop.execute(() -> {
+                    reading = false;
+                    if (phase == Phase.LIVE) {
+                        readmitted(granted, failure);
+                    }
+                }));
+        return false;
+    }
+
+    private void readmitted(@Nullable Admission granted, @Nullable Throwable failure) {
+        Error error = failure == null ? null : PeerErrors.ofRead(failure);
+        if (error != null && error.getReason() == Reason.REASON_NOT_PARTICIPANT) {
+            end(error);
+        } else if (granted == null) {
+            loop.schedule(PAUSES.delay(fruitless++).toMillis(), () -> outlet.wantsToSend(this));
+        } else if (adopt(granted.epoch())) {
+            outlet.wantsToSend(this);
+        }
+    }
+
     private boolean sendSummary() {
         if (summaries == null) {
             return false;
         }
         SharedSummary viewers = caughtUp ? summaries.takeViewers() : null;
-        SharedSummary summary =
-                viewers != null && outlet.maySeeViewers(this) ? viewers : summaries.take(epoch, next - 1);
+        SharedSummary summary = viewers != null && outlet.maySeeViewers(this)
+                ? viewers
+                : summaries.take(
+                        epoch,
+                        next - 1,
+                        gate == null ? Long.MAX_VALUE : gate.pass().through());
         if (summary != null) {
             send(summary);
         }
@@ -283,7 +342,22 @@ public final class Subscription {
         }
     }
 
+    /** Even a refused position would tell something about a room, so the admission comes first. */
     private void begin(@Nullable StartPoint point, @Nullable Throwable failure) {
+        if (gate == null) {
+            beginAdmitted(point, failure);
+            return;
+        }
+        phase = Phase.ADMITTING;
+        gate.admit(point == null ? 0 : point.lastSerial())
+                .whenComplete((granted, refusal) -> loop.execute(() -> {
+                    if (phase == Phase.ADMITTING) {
+                        beginAdmitted(refusal == null ? point : null, refusal == null ? failure : refusal);
+                    }
+                }));
+    }
+
+    private void beginAdmitted(@Nullable StartPoint point, @Nullable Throwable failure) {
         if (point == null) {
             end(PeerErrors.ofRead(Objects.requireNonNull(failure)));
             return;
@@ -318,6 +392,9 @@ public final class Subscription {
             slot = TailRing.NOT_COVERED;
             return true;
         }
+        if (gate != null && reachesBeyond(gate, slice)) {
+            return takeAllowed(gate, slice);
+        }
         boolean passesOmitted = summarised && slice.lastSerial() >= next;
         if (slice.messages().isEmpty() && !passesOmitted) {
             readers.await(this);
@@ -336,6 +413,25 @@ public final class Subscription {
             reportSkipped();
             next = slice.lastSerial() + 1;
             tellCaughtUp();
+        }
+        return true;
+    }
+
+    private static boolean reachesBeyond(RoomGate present, TailRing.Slice slice) {
+        return slice.lastSerial() > present.pass().through()
+                || present.allowed(slice.messages()).size() < slice.messages().size();
+    }
+
+    /** The next turn ends the subscription, or asks for another admission. */
+    private boolean takeAllowed(RoomGate present, TailRing.Slice slice) {
+        long through = present.pass().through();
+        if (!adopt(slice.epoch())) {
+            return false;
+        }
+        deliver(withoutEarlierEphemerals(slice.messages()), summarised);
+        slot = TailRing.NOT_COVERED;
+        if (summarised && through == present.pass().endsAt()) {
+            next = Math.max(next, through + 1);
         }
         return true;
     }
@@ -438,7 +534,8 @@ public final class Subscription {
 
     /** @param thinned whether they come from a ring that has left out the serials between them */
     private void deliver(List<TailMessage> read, boolean thinned) {
-        List<TailMessage> messages = sinceMillis == 0 ? read : skipEarly(read, thinned);
+        List<TailMessage> allowed = gate == null ? read : gate.allowed(read);
+        List<TailMessage> messages = sinceMillis == 0 ? allowed : skipEarly(allowed, thinned);
         List<TailMessage> fresh = new ArrayList<>(messages.size());
         long expected = next;
         for (TailMessage each : messages) {
@@ -458,9 +555,32 @@ public final class Subscription {
             if (summarised && !thinned) {
                 fresh.removeIf(Thinning::omits);
             }
-            send(fresh);
+            if (admission == null || admission.firstSerial() <= 1) {
+                send(fresh);
+            } else {
+                sendVisible(fresh, admission);
+            }
         }
         tellCaughtUp();
+    }
+
+    /** A gap takes the place of each hidden message, unless the subscription's serials have gaps anyway. */
+    private void sendVisible(List<TailMessage> messages, Admission admitted) {
+        List<TailMessage> run = new ArrayList<>();
+        for (TailMessage each : messages) {
+            if (!admitted.hides(each)) {
+                run.add(each);
+            } else if (!summarised) {
+                if (!run.isEmpty()) {
+                    send(run);
+                    run = new ArrayList<>();
+                }
+                outlet.gap(this, epoch, each.serial(), each.serial(), GapCause.GAP_CAUSE_BEFORE_JOIN);
+            }
+        }
+        if (!run.isEmpty() || summarised) {
+            send(run);
+        }
     }
 
     private void send(List<TailMessage> messages) {
@@ -585,6 +705,7 @@ public final class Subscription {
 
     private enum Phase {
         STARTING,
+        ADMITTING,
         LIVE,
         CLOSED
     }

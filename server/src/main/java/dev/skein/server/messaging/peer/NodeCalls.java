@@ -33,6 +33,8 @@ import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadMembersRequest;
 import dev.skein.proto.node.v1.ReadMembersResponse;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
 import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.node.v1.ReadUnreadResponse;
 import dev.skein.proto.node.v1.RelayEphemeralRequest;
@@ -54,6 +56,7 @@ import dev.skein.server.messaging.deletion.LocalRemovals;
 import dev.skein.server.messaging.publish.EphemeralRelay;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.messaging.source.RoomSource;
 import dev.skein.server.messaging.source.ShardPoll;
 import dev.skein.server.messaging.source.UnreadSteps;
 import dev.skein.server.messaging.summary.ViewerTotals;
@@ -82,6 +85,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final PublisherCounts counts;
     private final ViewerTotals viewers;
     private final EphemeralRelay relay;
+    private final RoomSource rooms;
     private final ReaderPool readers;
     private final Loops loops;
     private final Optional<? extends GatewayCalls> edge;
@@ -94,16 +98,16 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             PublisherCounts counts,
             ViewerTotals viewers,
             EphemeralRelay relay,
-            ReaderPool readers,
-            Loops loops,
+            RoomSource rooms,
             Optional<? extends GatewayCalls> edge) {
         this.replication = replication;
         this.shards = shards;
         this.counts = counts;
         this.viewers = viewers;
         this.relay = relay;
-        this.readers = readers;
-        this.loops = loops;
+        this.rooms = rooms;
+        this.readers = rooms.readers();
+        this.loops = rooms.loops();
         this.edge = edge;
     }
 
@@ -163,6 +167,22 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                                 .addAllCounts(counts)
                                 .build()),
                 error -> ReadUnreadResponse.newBuilder().setError(error).build(),
+                out);
+    }
+
+    @Override
+    public void readRooms(ReadRoomsRequest request, StreamObserver<ReadRoomsResponse> out) {
+        Requester requester = new Requester(request.getShare(), Context.current());
+        respond(
+                CompletableFuture.completedFuture(request.getShard())
+                        .thenApply(group -> replication
+                                .replica(ShardId.parse(group))
+                                .filter(ShardReplica::hasState)
+                                .orElseThrow(() -> new ReplicationException(
+                                        Reason.REASON_NO_REPLICA,
+                                        Checks.text("shard", group, "one with a replica here"))))
+                        .thenCompose(replica -> rooms.readHere(replica, request, requester)),
+                error -> ReadRoomsResponse.newBuilder().setError(error).build(),
                 out);
     }
 

@@ -29,6 +29,9 @@ final class ChangeCheck {
             Checks.check(!section.ephemeral(), "ephemeral", true, "false with a change");
             check(body.getChange());
             checkRest(body);
+            if (ChangeKinds.isOfRoom(body.getChange())) {
+                RoomChangeCheck.check(body);
+            }
             return null;
         } catch (IllegalArgumentException invalid) {
             return Errors.of(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
@@ -59,7 +62,13 @@ final class ChangeCheck {
         String none = "none with " + ChangeKinds.word(kind);
         int bytes = change.getReactionBytes().size();
         Checks.check(ChangeKinds.isKnown(kind), "change.kind", change.getKindValue(), ChangeKinds.WORDS);
-        Checks.check(change.getTarget() >= 1, "change.target", change.getTarget(), "a serial, from 1");
+        if (ChangeKinds.isOfRoom(change)) {
+            Checks.check(change.getTarget() == 0, "change.target", change.getTarget(), none);
+            checkKnown(change.getRoom());
+        } else {
+            Checks.check(change.getTarget() >= 1, "change.target", change.getTarget(), "a serial, from 1");
+            Checks.check(!change.hasRoom(), "change.room", "set", none);
+        }
         if (ChangeKinds.isReaction(kind)) {
             Checks.check(
                     bytes >= 1 && bytes <= Limits.REACTION_BYTES_MAX,
@@ -89,6 +98,7 @@ final class ChangeCheck {
         Checks.check(body.getTtlMs() == 0, "ttl_ms", body.getTtlMs(), "none: a change expires with its message");
         Checks.check(
                 ChangeKinds.needsAuthor(kind)
+                        || ChangeKinds.isOfRoom(body.getChange())
                         || body.getChange().getModerator()
                         || !Authors.user(body).isEmpty(),
                 "user",

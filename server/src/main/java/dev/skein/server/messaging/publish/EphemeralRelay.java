@@ -2,6 +2,7 @@ package dev.skein.server.messaging.publish;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ByteBudget;
 import dev.skein.core.ChannelName;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
@@ -57,6 +58,9 @@ public final class EphemeralRelay {
 
     /** A node is here while a call to it is in flight, or the pause after it lasts. */
     private final Map<NodeId, Waiting> busy = new HashMap<>();
+
+    /** Messages for rooms that wait for a confirmation here. Reached: further ones are dropped. */
+    private final ByteBudget confirming = new ByteBudget(WAITING_BYTES_MAX);
 
     private static final class Waiting {
         final RelayEphemeralRequest.Builder request = RelayEphemeralRequest.newBuilder();
@@ -117,9 +121,23 @@ public final class EphemeralRelay {
             shards.shardOf(ChannelName.parse(section.channel(0)))
                     .flatMap(replication::replica)
                     .filter(ShardReplica::hasState)
-                    .ifPresent(replica -> replica.relay(section));
+                    .ifPresent(replica -> deliver(replica, section));
         } catch (InvalidProtocolBufferException | IllegalArgumentException | ReplicationException dropped) {
             log.debug("an ephemeral message was dropped", dropped);
+        }
+    }
+
+    /** A replica that is behind may not know of a removal yet, so in a room it first catches up with the leader. */
+    private void deliver(ShardReplica replica, SectionView section) {
+        if (!shards.rooms(replica.shard().namespace()).getParticipants()) {
+            replica.relay(section);
+        } else if (replica.isFollowed(section.channel(0)) && confirming.take(section.size())) {
+            var unused = replica.confirmRead()
+                    .thenCompose(confirmed -> readers.read(() -> {
+                        replica.relay(section);
+                        return section;
+                    }))
+                    .whenComplete((relayed, dropped) -> confirming.giveBack(section.size()));
         }
     }
 

@@ -229,6 +229,9 @@ public final class PublishCheck {
         if (bodies.anyKeyed() && shards.featureLevel() < FeatureLevel.DELETION) {
             return new Refused(keysNotEnabled());
         }
+        if (ChangeKinds.isOfRoom(bodies.change()) && !shards.rooms(facts.name()).getParticipants()) {
+            return new Refused(facts.participantsOff());
+        }
         if (section.size() > Limits.PUBLISH_BYTES_MAX) {
             return new Refused(tooLarge("section bytes", section.size(), "at most " + Limits.PUBLISH_BYTES_MAX));
         }

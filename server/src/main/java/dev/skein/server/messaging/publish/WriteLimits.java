@@ -11,6 +11,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.RateBucket;
 import dev.skein.server.access.Writer;
 import dev.skein.server.peer.locate.ShardMap;
@@ -18,6 +19,7 @@ import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the shard can tell the retry of an accepted message from a new one. A publish that is over a limit is
  * therefore still proposed, with {@code only_retry}. Another token bucket bounds what that adds to the log, and the
- * shard's refusals for slow mode count against it too.
+ * shard's refusals for slow mode and by rooms count against it too.
  */
 public final class WriteLimits {
 
@@ -39,6 +41,14 @@ public final class WriteLimits {
 
     /** All buckets are full again by then. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(30);
+
+    private static final Set<Reason> OF_SHARD = Set.of(
+            Reason.REASON_SLOW_MODE,
+            Reason.REASON_NOT_PARTICIPANT,
+            Reason.REASON_MUTED,
+            Reason.REASON_PERMISSION_DENIED,
+            Reason.REASON_ROOM_CONFLICT,
+            Reason.REASON_ROOM_LIMIT);
 
     private final ShardMap shards;
     private final TimeSource time;
@@ -73,8 +83,12 @@ public final class WriteLimits {
     }
 
     /** Counts a publish against its writer's limits. */
-    Decision admit(CheckedPublish publish, Writer writer) {
-        String namespace = publish.shard().namespace();
+    Decision admit(CheckedPublish checked, Writer writer) {
+        String namespace = checked.shard().namespace();
+        boolean byParticipant = writer.share() != Caller.SERVICE_SHARE
+                && shards.rooms(namespace).getParticipants();
+        CheckedPublish publish =
+                byParticipant ? checked.with(PublishSection.newBuilder().setByUser(true)) : checked;
         RoomOptions rooms = writer.isUser() ? shards.rooms(namespace) : RoomOptions.getDefaultInstance();
         int perSecond = rooms.getUserWritesPerSecond();
         long pauseMillis = pauseMillis(publish, rooms, writer);
@@ -88,7 +102,7 @@ public final class WriteLimits {
                     bucketsOf(namespace, writer.share(), perSecond),
                     SectionRefusals.tooLarge("messages", messages, expected));
         }
-        Error flooding = pauseMillis == 0 ? null : flooding(namespace, writer.share());
+        Error flooding = pauseMillis == 0 && !byParticipant ? null : flooding(namespace, writer.share());
         if (flooding != null) {
             return new Decision(null, flooding);
         }
@@ -107,10 +121,10 @@ public final class WriteLimits {
                 null);
     }
 
-    /** Counts a refusal for slow mode, which has cost an entry in the log. */
+    /** Counts a refusal for slow mode or by a room, which has cost an entry in the log. */
     void answered(CheckedPublish publish, long share, PublishOutcome outcome) {
         if (outcome instanceof PublishOutcome.Refused refused
-                && refused.error().getReason() == Reason.REASON_SLOW_MODE) {
+                && OF_SHARD.contains(refused.error().getReason())) {
             String namespace = publish.shard().namespace();
             int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
             var unused = take(bucketsOf(namespace, share, perSecond).retryChecks, 1, RETRY_CHECKS_PER_SECOND);

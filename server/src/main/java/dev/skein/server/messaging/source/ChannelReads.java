@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
@@ -31,6 +32,7 @@ public final class ChannelReads {
 
     private final Sources sources;
     private final PeerCalls peers;
+    private final Admissions admissions;
     private final SharedReads<Head, Head, ChannelExtent> heads;
     private final SharedReads<Page, Page, ChannelPage> pages;
     private final SharedReads<Confirmation, ChannelSource, Boolean> confirmations;
@@ -41,9 +43,10 @@ public final class ChannelReads {
 
     private record Confirmation(NodeId replica, String channel) {}
 
-    public ChannelReads(Sources sources, PeerCalls peers, Loops loops, TimeSource time) {
+    public ChannelReads(Sources sources, PeerCalls peers, Admissions admissions, Loops loops, TimeSource time) {
         this.sources = sources;
         this.peers = peers;
+        this.admissions = admissions;
         heads = SharedReads.ofEqualResults(loops, time, (head, all) -> onBehalfOf(all)
                 .start(head.shard, source -> source.head(head.channel, head.linearizable)));
         pages = SharedReads.ofEqualResults(loops, time, (page, all) -> onBehalfOf(all)
@@ -56,6 +59,7 @@ public final class ChannelReads {
     private ChannelReads(ChannelReads ofNode, Requester client) {
         sources = ofNode.sources;
         peers = ofNode.peers.onBehalfOf(client);
+        admissions = ofNode.admissions;
         heads = ofNode.heads;
         pages = ofNode.pages;
         confirmations = ofNode.confirmations;
@@ -69,13 +73,46 @@ public final class ChannelReads {
     /** The channel's extent. */
     public CompletableFuture<ChannelExtent> head(ShardId shard, String channel, boolean linearizable) {
         Head head = new Head(shard, channel, linearizable);
-        return heads.read(head, head, peers.requester());
+        Requester client = peers.requester();
+        return admissions.apply(shard, client)
+                ? admissions.guard(
+                        shard,
+                        channel,
+                        client,
+                        new Admissions.Guarded<>(
+                                admitted -> heads.read(head, head, client), ChannelReads::end, Admission::visible))
+                : heads.read(head, head, client);
     }
 
     /** A page. */
     public CompletableFuture<ChannelPage> page(ShardId shard, ChannelQuery query, boolean linearizable) {
-        Page page = new Page(shard, query, linearizable);
+        if (!admissions.apply(shard, peers.requester())) {
+            return read(new Page(shard, query, linearizable));
+        }
+        return admissions.guard(
+                shard,
+                query.channel(),
+                peers.requester(),
+                new Admissions.Guarded<>(
+                        admitted -> read(new Page(shard, query.notBefore(admitted.firstSerial()), linearizable)),
+                        page -> end(page.extent()),
+                        (admitted, page) -> admitted.visible(page, query.backward())));
+    }
+
+    private CompletableFuture<ChannelPage> read(Page page) {
         return pages.read(page, page, peers.requester());
+    }
+
+    private static Position end(ChannelExtent extent) {
+        return Position.newBuilder()
+                .setEpoch(extent.epoch())
+                .setSerial(extent.lastSerial())
+                .build();
+    }
+
+    /** For subscriptions, which check each serial themselves. */
+    public Admissions admissions() {
+        return admissions;
     }
 
     /** See {@link ChannelSource#confirm}. No other replica is tried. */
@@ -90,12 +127,21 @@ public final class ChannelReads {
 
     /** Some of a channel's members; confirmed with the leader. */
     public CompletableFuture<MemberPage> members(ShardId shard, String channel, String after, int max) {
-        return start(shard, source -> source.members(channel, after, max));
+        return ofPresence(shard, channel, source -> source.members(channel, after, max));
     }
 
     /** How many are in a channel; confirmed with the leader. */
     public CompletableFuture<MemberCounts> memberCounts(ShardId shard, String channel) {
-        return start(shard, source -> source.memberCounts(channel));
+        return ofPresence(shard, channel, source -> source.memberCounts(channel));
+    }
+
+    private <T> CompletableFuture<T> ofPresence(
+            ShardId shard, String channel, Function<ChannelSource, CompletableFuture<T>> read) {
+        return admissions.apply(shard, peers.requester())
+                ? admissions
+                        .admit(shard, channel, peers.requester(), Long.MAX_VALUE)
+                        .thenCompose(admitted -> start(shard, read))
+                : start(shard, read);
     }
 
     private <T> CompletableFuture<T> start(ShardId shard, Function<ChannelSource, CompletableFuture<T>> read) {

@@ -62,16 +62,19 @@ public final class FoldedReads {
     private final ShardMap shards;
     private final PeerCalls peers;
     private final ReaderPool readers;
+    private final Admissions admissions;
     private final SharedReads<Page, String, FoldedHistoryResponse> pages;
     private final SharedReads<Page, String, FoldedHistoryResponse> outlines;
 
     /** A request without the parts that differ from caller to caller. */
     private record Page(ShardId shard, ReadFoldedRequest request) {}
 
-    public FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers, Loops loops, TimeSource time) {
+    public FoldedReads(ShardMap shards, RoomSource rooms, Admissions admissions, TimeSource time) {
+        Loops loops = rooms.loops();
         this.shards = shards;
-        this.peers = peers;
-        this.readers = readers;
+        this.peers = rooms.peers();
+        this.readers = rooms.readers();
+        this.admissions = admissions;
         SharedReads.Source<Page, String, FoldedHistoryResponse> source =
                 (page, viewers, all) -> onBehalfOf(all).readForAll(page, viewers);
         pages = new SharedReads<>(loops, time, source);
@@ -82,6 +85,7 @@ public final class FoldedReads {
         shards = ofNode.shards;
         peers = ofNode.peers.onBehalfOf(client);
         readers = ofNode.readers;
+        admissions = ofNode.admissions;
         pages = ofNode.pages;
         outlines = ofNode.outlines;
     }
@@ -103,7 +107,7 @@ public final class FoldedReads {
             boolean json = shards.namespace(channel.name().namespace())
                     .map(NamespaceFacts::requiresJson)
                     .orElse(false);
-            return page(
+            return admitted(
                             channel.shard(),
                             ReadFoldedRequest.newBuilder()
                                     .setBytesMax(bytesMax)
@@ -134,6 +138,19 @@ public final class FoldedReads {
                         read -> includes.isPresent() && isBehind(read.getPage().getPosition(), includes.getAsLong())
                                 ? outlines(channel, serials, OptionalLong.empty())
                                 : CompletableFuture.completedFuture(read.getPage()));
+    }
+
+    private CompletableFuture<FoldedHistoryResponse> admitted(ShardId shard, ReadFoldedRequest request) {
+        return admissions.apply(shard, peers.requester())
+                ? admissions.guard(
+                        shard,
+                        request.getPage().getChannel(),
+                        peers.requester(),
+                        new Admissions.Guarded<>(
+                                admitted -> page(shard, request),
+                                FoldedHistoryResponse::getPosition,
+                                Admission::visible))
+                : page(shard, request);
     }
 
     private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {

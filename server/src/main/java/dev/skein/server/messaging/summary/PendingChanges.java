@@ -4,6 +4,9 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.OwnChange;
+import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.proto.client.v1.RoomChange;
+import dev.skein.proto.client.v1.RoomEvent;
 import dev.skein.wire.ChangeKinds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +23,7 @@ import java.util.TreeMap;
 final class PendingChanges {
     static final int REMOVED_MAX = 64;
     static final int OWN_MAX = 16;
+    static final int ROOM_EVENTS_MAX = 16;
     static final int EXPIRIES_MAX = 4_096;
     private static final int USERS_MAX = 65_536;
 
@@ -30,6 +34,8 @@ final class PendingChanges {
     /** When new messages expire, by serial. */
     final Map<Long, Long> expiries = new TreeMap<>();
 
+    final List<RoomEvent> roomEvents = new ArrayList<>(0);
+    boolean moreRoomEvents;
     boolean outdated;
 
     boolean isEmpty() {
@@ -45,6 +51,21 @@ final class PendingChanges {
             removed.add(gap);
         } else {
             outdated = true;
+        }
+    }
+
+    /** A user's own flag concerns nobody else. */
+    void roomChanged(String author, long serial, RoomChange change) {
+        if (change.getAction() == RoomAction.ROOM_ACTION_MARK_UNREAD) {
+            return;
+        }
+        moreRoomEvents = roomEvents.size() == ROOM_EVENTS_MAX;
+        if (!moreRoomEvents) {
+            roomEvents.add(RoomEvent.newBuilder()
+                    .setSerial(serial)
+                    .setAuthor(author)
+                    .setChange(change)
+                    .build());
         }
     }
 
@@ -72,6 +93,9 @@ final class PendingChanges {
     }
 
     private static boolean replaces(Change later, Change earlier) {
+        if (ChangeKinds.isOfRoom(later)) {
+            return later.getRoom().getAction() == earlier.getRoom().getAction();
+        }
         return ChangeKinds.isMarker(later)
                 ? ChangeKinds.isMarker(earlier)
                 : later.getTarget() == earlier.getTarget()

@@ -25,11 +25,20 @@ final class Round {
         totals.setOutdated(changes.outdated).addAllRemoved(changes.removed);
         changes.expiries.forEach((message, atMillis) ->
                 totals.addExpiriesBuilder().setSerial(message).setExpiresInMs(Math.max(1, atMillis - nowMillis)));
+        totals.addAllRoomEvents(changes.roomEvents).setMoreRoomEvents(changes.moreRoomEvents);
         summary = totals.build();
         own = changes.own;
         outdatedUsers = changes.outdatedUsers;
         withTotals = unlessEmpty(summary.toBuilder());
-        withoutTotals = unlessEmpty(summary.toBuilder().clearTotals().clearTotalsSerial());
+        withoutTotals = unlessEmpty(summary.toBuilder()
+                .clearTotals()
+                .clearTotalsSerial()
+                .clearRoomEvents()
+                .clearMoreRoomEvents());
+    }
+
+    long totalsSerial() {
+        return summary.getTotalsSerial();
     }
 
     /** For a subscription that gets every change. Null if it has nothing to learn. */
@@ -51,7 +60,11 @@ final class Round {
 
     private static @Nullable SharedSummary unlessEmpty(Summary.Builder summary) {
         boolean isEmpty = !summary.getOutdated()
-                && summary.getRemovedCount() + summary.getTotalsCount() + summary.getExpiriesCount() == 0;
+                && summary.getRemovedCount()
+                                + summary.getTotalsCount()
+                                + summary.getExpiriesCount()
+                                + summary.getRoomEventsCount()
+                        == 0;
         return isEmpty ? null : new SharedSummary(summary);
     }
 }

@@ -14,6 +14,7 @@ import dev.skein.server.messaging.summary.ChangedTotals.Total;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -161,7 +162,10 @@ public final class Summariser {
         MessageBody body = message.stored().getBody();
         String user = Authors.user(body);
         if (Thinning.isSummarised(body.getChange())) {
-            changes.add(user, message.serial(), body.getChange());
+            changes.add(RoomChanges.subject(body), message.serial(), body.getChange());
+            if (ChangeKinds.isOfRoom(body.getChange())) {
+                changes.roomChanged(user, message.serial(), body.getChange().getRoom());
+            }
         }
         if (ChangeKinds.isReaction(body.getChange().getKind())) {
             change(new Total(body.getChange().getTarget(), body.getChange().getReaction()), user);

@@ -53,10 +53,12 @@ public final class SummaryCursor {
     /**
      * The next summary for a subscription that has sent everything up to a position, if there is one. A summary never
      * overtakes the messages that it is about.
+     *
+     * @param allowed the last serial whose reactions its totals may include
      */
-    public @Nullable SharedSummary take(long epoch, long serial) {
+    public @Nullable SharedSummary take(long epoch, long serial, long allowed) {
         for (Round round = summariser.after(taken, epoch); round != null; round = summariser.after(taken, epoch)) {
-            if (round.serial > serial) {
+            if (round.serial > serial || round.totalsSerial() > allowed) {
                 return null;
             }
             taken = round.number;

@@ -7,12 +7,13 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides which live messages of one channel its summarised subscriptions get: no reactions, no read markers, and a
- * bounded number of users' ephemeral messages. Not thread-safe.
+ * Decides which live messages of one channel its summarised subscriptions get: no reactions, read markers or changes
+ * of participants, and a bounded number of users' ephemeral messages. Not thread-safe.
  */
 public final class Thinning implements Predicate<TailMessage> {
     /** Per second of log time, or per summary if those are rarer. */
@@ -35,7 +36,10 @@ public final class Thinning implements Predicate<TailMessage> {
     }
 
     static boolean isSummarised(Change change) {
-        return ChangeKinds.isReaction(change.getKind()) || ChangeKinds.isMarker(change);
+        return ChangeKinds.isReaction(change.getKind())
+                || ChangeKinds.isMarker(change)
+                || (ChangeKinds.isOfRoom(change)
+                        && !RoomChanges.configures(change.getRoom().getAction()));
     }
 
     @Override

@@ -43,6 +43,13 @@ public record NamespaceFacts(
         return Errors.of(Reason.REASON_CHANGES_OFF, Checks.text("namespace", name, "one with the option changes"));
     }
 
+    /** The refusal of a request that needs participants. */
+    public Error participantsOff() {
+        return Errors.of(
+                Reason.REASON_PARTICIPANTS_OFF,
+                Checks.text("namespace", name, "one that was created with participants"));
+    }
+
     /**
      * Where a shard's replicas should be.
      *

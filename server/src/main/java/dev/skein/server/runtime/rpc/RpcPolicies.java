@@ -136,6 +136,7 @@ public final class RpcPolicies {
             row(NodeServiceGrpc.getReadChannelMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getReadFoldedMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getReadUnreadMethod(), peer(GATEWAY)),
+            row(NodeServiceGrpc.getReadRoomsMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getCountViewersMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getRelayEphemeralMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getChannelHeadMethod(), peer(GATEWAY)),

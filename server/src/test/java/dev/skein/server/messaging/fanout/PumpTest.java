@@ -204,6 +204,11 @@ class PumpTest {
         }
 
         @Override
+        public String participant() {
+            return null;
+        }
+
+        @Override
         public void started(Subscription subscription, long epoch, long serial, long lastSerial) {}
 
         @Override

@@ -75,8 +75,8 @@ class SummariserTest {
         react("ann", 1, "up");
         loop.run();
 
-        assertSame(bob.take(EPOCH, last), cy.take(EPOCH, last));
-        assertEquals(1, ann.take(EPOCH, last).summary().getOwnCount());
+        assertSame(bob.take(EPOCH, last, Long.MAX_VALUE), cy.take(EPOCH, last, Long.MAX_VALUE));
+        assertEquals(1, ann.take(EPOCH, last, Long.MAX_VALUE).summary().getOwnCount());
     }
 
     @Test
@@ -84,7 +84,7 @@ class SummariserTest {
         react("bob", 1, "up");
         loop.run();
 
-        assertNull(ann.take(EPOCH, last - 1));
+        assertNull(ann.take(EPOCH, last - 1, Long.MAX_VALUE));
         assertEquals(1, takeAll(ann).size());
     }
 
@@ -196,8 +196,8 @@ class SummariserTest {
         summariser.started(EPOCH + 1, 3);
         loop.advance(1_000);
 
-        assertNull(ann.take(EPOCH, last));
-        assertTrue(ann.take(EPOCH + 1, 3).summary().getOutdated());
+        assertNull(ann.take(EPOCH, last, Long.MAX_VALUE));
+        assertTrue(ann.take(EPOCH + 1, 3, Long.MAX_VALUE).summary().getOutdated());
     }
 
     private CompletableFuture<?> deliver() {
@@ -207,13 +207,15 @@ class SummariserTest {
     private SummaryCursor viewer(String user) {
         SummaryCursor cursor = new SummaryCursor(
                 summariser, SummaryOptions.newBuilder().setUser(user).build(), null);
-        assertTrue(cursor.take(EPOCH, last).summary().getOutdated());
+        assertTrue(cursor.take(EPOCH, last, Long.MAX_VALUE).summary().getOutdated());
         return cursor;
     }
 
     private List<Summary> takeAll(SummaryCursor cursor) {
         List<Summary> all = new ArrayList<>();
-        for (SharedSummary next = cursor.take(EPOCH, last); next != null; next = cursor.take(EPOCH, last)) {
+        for (SharedSummary next = cursor.take(EPOCH, last, Long.MAX_VALUE);
+                next != null;
+                next = cursor.take(EPOCH, last, Long.MAX_VALUE)) {
             all.add(next.summary());
         }
         return all;

@@ -141,6 +141,11 @@ public final class LiveTail implements Outlet {
     }
 
     @Override
+    public @Nullable String participant() {
+        return operator.requester().participant();
+    }
+
+    @Override
     public void started(Subscription source, long startEpoch, long serial, long lastSerial) {
         if (epoch != 0 && startEpoch != epoch) {
             reset();

@@ -23,16 +23,17 @@ final class MessageReads {
     private static final int PAGE_MESSAGES = 50;
 
     private final ShardMap shards;
-    private final ChannelReads reads;
+    private final ChannelReads ofNode;
 
     MessageReads(ShardMap shards, ChannelReads reads) {
         this.shards = shards;
-        this.reads = reads;
+        this.ofNode = reads;
     }
 
     /** Messages and gaps, newest first, from the serial {@code from} or else from the channel's last one. */
     CompletableFuture<ObjectNode> page(Arguments arguments, Operator operator) {
         Located channel = readable(arguments, operator);
+        ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         long from = arguments.number("from", 1).orElse(Long.MAX_VALUE);
         String name = channel.name().full();
         return reads.head(channel.shard(), name, true)
@@ -44,6 +45,7 @@ final class MessageReads {
     /** One message with its whole payload. */
     CompletableFuture<ObjectNode> message(Arguments arguments, Operator operator) {
         Located channel = readable(arguments, operator);
+        ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         long serial = arguments.requiredNumber("serial", 1);
         long epoch = arguments.epoch();
         ChannelQuery query = ChannelQuery.forward(channel.name().full(), serial, 1, Limits.HISTORY_PAGE_BYTES_MAX);
@@ -59,6 +61,7 @@ final class MessageReads {
     /** The serial of the first message at or after a time; null if there is none. */
     CompletableFuture<ObjectNode> seek(Arguments arguments, Operator operator) {
         Located channel = readable(arguments, operator);
+        ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         ChannelQuery query = new ChannelQuery(
                 channel.name().full(),
                 0,
@@ -82,6 +85,7 @@ final class MessageReads {
         String written = arguments.requiredText("channel");
         operator.require(caller -> caller.mayAsk(written));
         Located channel = shards.locate(written);
+        ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         String name = channel.name().full();
         return reads.members(channel.shard(), name, arguments.text("after"), PAGE_MESSAGES)
                 .thenCombine(reads.memberCounts(channel.shard(), name), (page, counts) -> {

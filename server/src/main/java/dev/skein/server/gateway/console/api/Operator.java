@@ -4,6 +4,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.peer.Requester;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,10 @@ public record Operator(@Nullable Caller caller, String address, String authoriza
         if (denied != null) {
             throw new ReplicationException(denied);
         }
+    }
+
+    Requester requester() {
+        return caller == null ? Requester.NODE : Requester.of(caller);
     }
 
     Audit.Action action(String name, String target, String details) {

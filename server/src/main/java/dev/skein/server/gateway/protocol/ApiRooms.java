@@ -1,0 +1,134 @@
+package dev.skein.server.gateway.protocol;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.client.v1.DescribeRoomResponse;
+import dev.skein.proto.client.v1.ListParticipantsResponse;
+import dev.skein.proto.client.v1.ListedRoom;
+import dev.skein.proto.client.v1.Participant;
+import dev.skein.proto.client.v1.Room;
+import dev.skein.proto.client.v1.RoomChange;
+import dev.skein.proto.edge.v1.ApiListedRoom;
+import dev.skein.proto.edge.v1.ApiParticipant;
+import dev.skein.proto.edge.v1.ApiParticipantsResult;
+import dev.skein.proto.edge.v1.ApiRoom;
+import dev.skein.proto.edge.v1.ApiRoomChange;
+import dev.skein.proto.edge.v1.ApiRoomResult;
+import dev.skein.wire.RoomChanges;
+import java.util.List;
+
+/** Rooms and their changes in the gateway's JSON. */
+public final class ApiRooms {
+
+    private ApiRooms() {}
+
+    /** @throws IllegalArgumentException if the action or the role is invalid */
+    static RoomChange parse(ApiRoomChange written) {
+        RoomChange.Builder change = RoomChange.newBuilder()
+                .setAction(RoomChanges.action(written.getAction())
+                        .orElseThrow(() -> invalid("action", written.getAction(), RoomChanges.ACTIONS)))
+                .setUser(written.getUser())
+                .setMuteMs(written.getMuteMs());
+        if (!written.getRole().isEmpty()) {
+            change.setRole(RoomChanges.role(written.getRole())
+                    .orElseThrow(() -> invalid("role", written.getRole(), RoomChanges.ROLES)));
+        }
+        if (written.hasOpen()) {
+            change.setOpen(written.getOpen());
+        }
+        if (written.hasHideHistory()) {
+            change.setHideHistory(written.getHideHistory());
+        }
+        if (!written.getDescription().isEmpty()) {
+            change.setDescription(written.getDescription().toStringUtf8());
+        }
+        return change.build();
+    }
+
+    /** The text of a room change, wherever it is shown as JSON. */
+    public static ByteString json(RoomChange change) {
+        return ByteString.copyFrom(Codecs.JSON.write(written(change)));
+    }
+
+    static ApiRoomChange written(RoomChange change) {
+        ApiRoomChange.Builder written = ApiRoomChange.newBuilder()
+                .setAction(RoomChanges.word(change.getAction()))
+                .setUser(change.getUser())
+                .setRole(RoomChanges.word(change.getRole()))
+                .setMuteMs(change.getMuteMs())
+                .setDescription(change.getDescriptionBytes());
+        if (change.hasOpen()) {
+            written.setOpen(change.getOpen());
+        }
+        if (change.hasHideHistory()) {
+            written.setHideHistory(change.getHideHistory());
+        }
+        return written.build();
+    }
+
+    public static ApiRoomResult described(DescribeRoomResponse response) {
+        return ApiRoomResult.newBuilder()
+                .setRoom(room(response.getRoom()))
+                .setOffset(response.getPosition().getSerial())
+                .setEpoch(Publications.epoch(response.getPosition().getEpoch()))
+                .build();
+    }
+
+    public static ApiParticipantsResult participants(ListParticipantsResponse page) {
+        return ApiParticipantsResult.newBuilder()
+                .addAllParticipants(Lists.transform(page.getParticipantsList(), ApiRooms::participant))
+                .setNext(page.getNext())
+                .setOffset(page.getPosition().getSerial())
+                .setEpoch(Publications.epoch(page.getPosition().getEpoch()))
+                .build();
+    }
+
+    public static List<ApiListedRoom> listed(List<ListedRoom> rooms) {
+        return rooms.stream().map(ApiRooms::listed).toList();
+    }
+
+    private static ApiListedRoom listed(ListedRoom listed) {
+        long epoch = listed.getPosition().getEpoch();
+        ApiListedRoom.Builder written = ApiListedRoom.newBuilder()
+                .setRoom(room(listed.getRoom()))
+                .setActivity(listed.getActivityMs())
+                .setLastMessageOmitted(listed.getLastMessageOmitted())
+                .setUnread(listed.getUnread())
+                .setMoreUnread(listed.getMoreUnread())
+                .setMarkedUnread(listed.getMarkedUnread())
+                .setOffset(listed.getPosition().getSerial())
+                .setEpoch(Publications.epoch(epoch));
+        if (listed.hasLastMessage()) {
+            written.setLastMessage(ApiChanges.folded(listed.getLastMessage(), epoch));
+        }
+        return written.build();
+    }
+
+    private static ApiRoom.Builder room(Room room) {
+        ApiRoom.Builder written = ApiRoom.newBuilder()
+                .setChannel(room.getChannel())
+                .setOpen(room.getOpen())
+                .setHideHistory(room.getHideHistory())
+                .setDirect(room.getDirect())
+                .setDescription(room.getDescriptionBytes())
+                .setParticipants(room.getParticipants())
+                .setDirectWith(room.getDirectWith());
+        return room.hasOwn() ? written.setOwn(participant(room.getOwn())) : written;
+    }
+
+    private static ApiParticipant participant(Participant participant) {
+        return ApiParticipant.newBuilder()
+                .setUser(participant.getUser())
+                .setRole(RoomChanges.word(participant.getRole()))
+                .setJoinedOffset(participant.getJoinedSerial())
+                .setMutedUntil(participant.getMutedUntilMs())
+                .setRead(participant.getRead())
+                .build();
+    }
+
+    private static IllegalArgumentException invalid(String field, String value, String expected) {
+        return new IllegalArgumentException(Checks.text("change.room." + field, Printable.excerpt(value), expected));
+    }
+}

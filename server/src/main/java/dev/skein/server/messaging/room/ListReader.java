@@ -1,0 +1,162 @@
+package dev.skein.server.messaging.room;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.primitives.Longs;
+import dev.skein.core.Checks;
+import dev.skein.core.ShardId;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.client.v1.ListRoomsResponse;
+import dev.skein.proto.client.v1.ListedRoom;
+import dev.skein.proto.node.v1.ListedQuery;
+import dev.skein.proto.node.v1.RankQuery;
+import dev.skein.proto.node.v1.RankedRoom;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
+import dev.skein.replication.RoomOrder;
+import dev.skein.server.messaging.source.RoomSource;
+import dev.skein.server.peer.Reply;
+import dev.skein.server.peer.Requester;
+import dev.skein.server.peer.locate.NamespaceFacts;
+import dev.skein.wire.ChannelHash;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Reads one user's list of rooms in two rounds. Each shard ranks its own rooms of the user, which costs one row for
+ * each. Only the rooms that make the page are then read in full. Thread-safe.
+ */
+record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requester client, Freshness freshness) {
+
+    /** How current each shard's response must be. */
+    interface Freshness {
+
+        Freshness NEAREST = new Freshness() {};
+
+        Freshness CONFIRMED = new Freshness() {
+            @Override
+            public boolean confirms() {
+                return true;
+            }
+        };
+
+        default boolean confirms() {
+            return false;
+        }
+
+        /** If not, the shard is not asked, and the result is partial. */
+        default boolean isAvailable(int shard) {
+            return true;
+        }
+
+        /** If not, the shard is asked again with its leader's confirmation. */
+        default boolean suffices(int shard, ReadRoomsResponse response) {
+            return true;
+        }
+    }
+
+    /** What the available shards have responded. */
+    record Gathered<T>(List<T> found, boolean partial) {}
+
+    /** @throws IllegalArgumentException if the cursor is malformed */
+    CompletableFuture<ListRoomsResponse> page(String after, int limit) {
+        RankQuery.Builder query = RankQuery.newBuilder().setLimit(limit + 1);
+        if (!after.isEmpty()) {
+            query.setAfter(parse(after));
+        }
+        return rank(query.build()).thenCompose(ranked -> {
+            List<RankedRoom> page = ranked.found.stream()
+                    .sorted(RoomOrder.LATEST_FIRST)
+                    .limit(limit)
+                    .toList();
+            String next = ranked.found.size() > limit ? cursor(Iterables.getLast(page)) : "";
+            return listed(page.stream().map(RankedRoom::getChannel).toList())
+                    .thenApply(listed -> ListRoomsResponse.newBuilder()
+                            .addAllRooms(listed.found.stream()
+                                    .sorted(Comparator.comparing(ListReader::rankOf, RoomOrder.LATEST_FIRST))
+                                    .toList())
+                            .setNext(next)
+                            .setPartial(ranked.partial || listed.partial)
+                            .build());
+        });
+    }
+
+    /** In no order. */
+    CompletableFuture<Gathered<RankedRoom>> rank(RankQuery query) {
+        return gather(
+                IntStream.range(0, namespace.shards()).boxed().toList(),
+                shard -> ReadRoomsRequest.newBuilder().setRank(query),
+                ReadRoomsResponse::getRankedList);
+    }
+
+    /** The entries of those rooms in which the user takes part, in no order. */
+    CompletableFuture<Gathered<ListedRoom>> listed(Collection<String> channels) {
+        Multimap<Integer, String> byShard =
+                Multimaps.index(channels, channel -> ChannelHash.shardOf(channel, namespace.shards()));
+        return gather(
+                byShard.keySet(),
+                shard -> ReadRoomsRequest.newBuilder()
+                        .setListed(ListedQuery.newBuilder().addAllChannels(byShard.get(shard))),
+                response -> Lists.transform(response.getListedList(), room -> room.toBuilder()
+                        .setJson(namespace.requiresJson())
+                        .build()));
+    }
+
+    /** Fails only if every shard that was asked does. */
+    private <T> CompletableFuture<Gathered<T>> gather(
+            Collection<Integer> shards,
+            IntFunction<ReadRoomsRequest.Builder> query,
+            Function<ReadRoomsResponse, List<T>> part) {
+        List<CompletableFuture<ReadRoomsResponse>> reads = shards.stream()
+                .filter(freshness::isAvailable)
+                .map(shard -> source.read(
+                        new ShardId(namespace.name(), shard),
+                        query.apply(shard).setUser(user).setConfirm(freshness.confirms()),
+                        client,
+                        response -> freshness.suffices(shard, response)))
+                .toList();
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+                .handle((all, failure) -> {
+                    List<CompletableFuture<ReadRoomsResponse>> succeeded = reads.stream()
+                            .filter(read -> !read.isCompletedExceptionally())
+                            .toList();
+                    if (failure != null && succeeded.isEmpty()) {
+                        throw Reply.asRefusal(failure);
+                    }
+                    List<T> found = new ArrayList<>();
+                    succeeded.forEach(read -> found.addAll(part.apply(read.join())));
+                    return new Gathered<>(found, succeeded.size() < shards.size());
+                });
+    }
+
+    private static RankedRoom rankOf(ListedRoom listed) {
+        return RankedRoom.newBuilder()
+                .setChannel(listed.getRoom().getChannel())
+                .setActivityMs(listed.getActivityMs())
+                .build();
+    }
+
+    private static String cursor(RankedRoom last) {
+        return last.getActivityMs() + "." + last.getChannel();
+    }
+
+    private static RankedRoom parse(String cursor) {
+        int dot = cursor.indexOf('.');
+        Long millis = dot < 0 ? null : Longs.tryParse(cursor.substring(0, dot));
+        if (millis == null) {
+            throw new IllegalArgumentException(Checks.text("after", Printable.excerpt(cursor), "the `next` of a page"));
+        }
+        return RankedRoom.newBuilder()
+                .setActivityMs(millis)
+                .setChannel(cursor.substring(dot + 1))
+                .build();
+    }
+}

@@ -1,0 +1,224 @@
+package dev.skein.server.messaging.room;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.DescribeRoomRequest;
+import dev.skein.proto.client.v1.DescribeRoomResponse;
+import dev.skein.proto.client.v1.ListParticipantsRequest;
+import dev.skein.proto.client.v1.ListParticipantsResponse;
+import dev.skein.proto.client.v1.ListReactionsRequest;
+import dev.skein.proto.client.v1.ListReactionsResponse;
+import dev.skein.proto.client.v1.ListRoomsRequest;
+import dev.skein.proto.client.v1.ListRoomsResponse;
+import dev.skein.proto.client.v1.ListedRoom;
+import dev.skein.proto.client.v1.Room;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.access.Caller;
+import dev.skein.server.messaging.publish.EmojiSpelling;
+import dev.skein.server.messaging.source.RoomSource;
+import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.peer.Reply;
+import dev.skein.server.peer.Requester;
+import dev.skein.server.peer.locate.NamespaceFacts;
+import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.wire.RoomChanges;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of rooms, for every front end. The caller has checked the permissions and named the user; the replicas
+ * check that a user takes part. Futures fail with {@link ReplicationException}. Thread-safe.
+ */
+public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
+
+    private static final int PAGE_DEFAULT = 100;
+    private static final int ROOM_PAGE_DEFAULT = 30;
+
+    public RoomReads onBehalfOf(Requester requester) {
+        return new RoomReads(shards, source, requester);
+    }
+
+    /** The channel that a request describes, as its permission is checked. */
+    public static String channelOf(DescribeRoomRequest request) {
+        return request.getDirectWith().isEmpty()
+                ? request.getChannel()
+                : request.getChannel() + ":" + RoomChanges.directName(request.getUser(), request.getDirectWith());
+    }
+
+    public CompletableFuture<DescribeRoomResponse> describe(DescribeRoomRequest request) {
+        return checked(() -> {
+            boolean direct = !request.getDirectWith().isEmpty();
+            if (direct) {
+                withParticipants(request.getChannel());
+                checkUser("user", request.getUser());
+                checkUser("direct_with", request.getDirectWith());
+            }
+            ShardMap.Located room = locate(channelOf(request));
+            CompletableFuture<DescribeRoomResponse> described = read(
+                            room,
+                            query(room)
+                                    .setUser(request.getUser())
+                                    .setDescribe(room.name().full()))
+                    .thenApply(ReadRoomsResponse::getDescribed);
+            return direct ? described.exceptionally(failure -> notYetOpen(room, failure)) : described;
+        });
+    }
+
+    public CompletableFuture<ListParticipantsResponse> participants(ListParticipantsRequest request, int limitMax) {
+        return checked(() -> {
+            ShardMap.Located room = locate(request.getChannel());
+            Checks.check(request.getSeen() >= 0, "seen", request.getSeen(), "a serial");
+            return read(
+                            room,
+                            query(room)
+                                    .setParticipants(request.toBuilder()
+                                            .setChannel(room.name().full())
+                                            .setLimit(limit(request.getLimit(), PAGE_DEFAULT, limitMax))))
+                    .thenApply(ReadRoomsResponse::getParticipants);
+        });
+    }
+
+    public CompletableFuture<ListReactionsResponse> reactions(ListReactionsRequest request, int limitMax) {
+        return checked(() -> {
+            ShardMap.Located room = shards.locate(request.getChannel());
+            NamespaceFacts facts = facts(room.name().namespace());
+            if (!facts.changes()) {
+                throw new ReplicationException(facts.changesOff());
+            }
+            if (shards.featureLevel() < FeatureLevel.CROWDS) {
+                throw new ReplicationException(
+                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                        Checks.text(
+                                "feature level of the cluster",
+                                shards.featureLevel(),
+                                FeatureLevel.CROWDS + " for a list of reactions"));
+            }
+            int bytes = request.getReactionBytes().size();
+            Checks.check(
+                    bytes >= 1 && bytes <= Limits.REACTION_BYTES_MAX,
+                    "reaction bytes",
+                    bytes,
+                    "1 to " + Limits.REACTION_BYTES_MAX);
+            Checks.check(request.getTarget() >= 1, "target", request.getTarget(), "a serial, from 1");
+            Checks.check(request.getAfter() >= 0, "after", request.getAfter(), "the `next` of a page");
+            Change spelled = EmojiSpelling.asStored(
+                    Change.newBuilder().setReaction(request.getReaction()).build(), shards.rooms(facts.name()));
+            return read(
+                            room,
+                            query(room)
+                                    .setReactions(request.toBuilder()
+                                            .setChannel(room.name().full())
+                                            .setReaction(spelled.getReaction())
+                                            .setLimit(limit(request.getLimit(), PAGE_DEFAULT, limitMax))))
+                    .thenApply(ReadRoomsResponse::getReactions);
+        });
+    }
+
+    public CompletableFuture<ListRoomsResponse> list(ListRoomsRequest request) {
+        return checked(() -> {
+            checkUser("user", request.getUser());
+            ListReader.Freshness freshness =
+                    request.getConsistent() ? ListReader.Freshness.CONFIRMED : ListReader.Freshness.NEAREST;
+            return new ListReader(
+                            source, withParticipants(request.getNamespace()), request.getUser(), client, freshness)
+                    .page(request.getAfter(), roomLimit(request.getLimit()));
+        });
+    }
+
+    /** Listed rooms as far as the caller may see them. Call it on the caller's loop. */
+    public static List<ListedRoom> visibleTo(@Nullable Caller caller, List<ListedRoom> rooms) {
+        return rooms.stream()
+                .map(listed -> caller == null
+                                || caller.rights().mayPreview(listed.getRoom().getChannel())
+                        ? listed
+                        : withoutContent(listed))
+                .toList();
+    }
+
+    private static ListedRoom withoutContent(ListedRoom listed) {
+        Room.Builder room = Room.newBuilder().setChannel(listed.getRoom().getChannel());
+        room.getOwnBuilder()
+                .setUser(listed.getRoom().getOwn().getUser())
+                .setRole(listed.getRoom().getOwn().getRole());
+        return ListedRoom.newBuilder()
+                .setRoom(room)
+                .setActivityMs(listed.getActivityMs())
+                .build();
+    }
+
+    /** @throws ReplicationException if the namespace does not exist, or has no participants */
+    NamespaceFacts withParticipants(String namespace) {
+        NamespaceFacts facts = facts(namespace);
+        if (!shards.rooms(namespace).getParticipants()) {
+            throw new ReplicationException(facts.participantsOff());
+        }
+        return facts;
+    }
+
+    static int roomLimit(int asked) {
+        return limit(asked, ROOM_PAGE_DEFAULT, Limits.ROOM_PAGE_MAX);
+    }
+
+    static void checkUser(String field, String user) {
+        int bytes = user.getBytes(UTF_8).length;
+        Checks.check(
+                bytes >= 1 && bytes <= Limits.AUTHOR_BYTES_MAX,
+                field,
+                bytes + " bytes",
+                "a user of 1 to " + Limits.AUTHOR_BYTES_MAX + " bytes");
+    }
+
+    private NamespaceFacts facts(String namespace) {
+        return shards.namespace(namespace).orElseThrow(() -> new ReplicationException(shards.unknown(namespace)));
+    }
+
+    private ShardMap.Located locate(String written) {
+        ShardMap.Located room = shards.locate(written);
+        withParticipants(room.name().namespace());
+        return room;
+    }
+
+    private ReadRoomsRequest.Builder query(ShardMap.Located room) {
+        String participant = client.participant();
+        ReadRoomsRequest.Builder query = ReadRoomsRequest.newBuilder().setConfirm(true);
+        return participant != null && shards.rooms(room.name().namespace()).getParticipants()
+                ? query.setByUser(true).setUser(participant)
+                : query;
+    }
+
+    private CompletableFuture<ReadRoomsResponse> read(ShardMap.Located room, ReadRoomsRequest.Builder query) {
+        return source.read(room.shard(), query, client);
+    }
+
+    private static DescribeRoomResponse notYetOpen(ShardMap.Located room, Throwable failure) {
+        var error = PeerErrors.ofRead(failure);
+        if (error.getReason() != Reason.REASON_NOT_PARTICIPANT && error.getReason() != Reason.REASON_ROOM_CONFLICT) {
+            throw new ReplicationException(error);
+        }
+        return DescribeRoomResponse.newBuilder()
+                .setRoom(Room.newBuilder().setChannel(room.name().full()))
+                .build();
+    }
+
+    private static int limit(int asked, int usual, int max) {
+        Checks.check(asked >= 0 && asked <= max, "limit", Integer.toUnsignedLong(asked), "1 to " + max);
+        return asked == 0 ? usual : asked;
+    }
+
+    private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> read) {
+        try {
+            return read.get();
+        } catch (IllegalArgumentException | ReplicationException refused) {
+            return CompletableFuture.failedFuture(Reply.asRefusal(refused));
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package dev.skein.server.messaging.room;
+
+import com.google.common.collect.Sets;
+import dev.skein.proto.client.v1.ListedRoom;
+import dev.skein.proto.client.v1.RoomListUpdate;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.RankQuery;
+import dev.skein.server.peer.Requester;
+import dev.skein.server.runtime.loop.Loop;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one user's list current for all their clients on this node. It knows the names of the user's rooms, and reads a
+ * room's entry again when that has changed. It has one read in flight at most. Owned by the loop of the lists.
+ *
+ * <p>No change is missed, because a room is followed before its entry is read, and a read includes everything that the
+ * feed has reported.
+ */
+final class UserList {
+
+    /** Between two updates for a client. */
+    private static final long PAUSE_MILLIS = 200;
+
+    private static final long RETRY_MILLIS = 2_000;
+
+    final String user;
+    final Set<String> rooms = new HashSet<>();
+
+    private final NamespaceLists namespace;
+    private final Requester client;
+    private final Loop loop;
+    private final List<RoomListWatch> watches = new ArrayList<>(1);
+    private boolean loaded;
+    private boolean busy;
+    private boolean restartDue;
+
+    /** Counts what may have added rooms, so that a read that began before does not drop one. */
+    private long ownChanges;
+
+    UserList(NamespaceLists namespace, String user, Requester client, Loop loop) {
+        this.namespace = namespace;
+        this.user = user;
+        this.client = client;
+        this.loop = loop;
+    }
+
+    void add(RoomListWatch watch) {
+        watches.add(watch);
+        proceed();
+    }
+
+    void remove(RoomListWatch watch) {
+        watches.remove(watch);
+        proceed();
+    }
+
+    /** A room that it follows has changed. */
+    void changed(String channel) {
+        watches.forEach(watch -> watch.changed(channel));
+        proceed();
+    }
+
+    /** The user's own state in a room has changed, perhaps in a new one. */
+    void ownChanged(String channel) {
+        ownChanges++;
+        namespace.follow(this, List.of(channel));
+        changed(channel);
+    }
+
+    void restart() {
+        loaded = false;
+        ownChanges++;
+        watches.forEach(watch -> watch.needsPage = true);
+        proceed();
+    }
+
+    void shardFailed() {
+        watches.forEach(watch -> watch.needsPartial = true);
+        proceed();
+    }
+
+    void end(Error error) {
+        watches.forEach(watch -> watch.end(error));
+        watches.clear();
+        proceed();
+    }
+
+    private void proceed() {
+        if (busy) {
+            return;
+        }
+        if (watches.isEmpty()) {
+            namespace.forget(this);
+        } else if (namespace.feed().isStarted() && next() != null) {
+            busy = true;
+            namespace.inTurn(this::step);
+        }
+    }
+
+    private @Nullable RoomListWatch next() {
+        return watches.stream().filter(RoomListWatch::hasWork).findFirst().orElse(null);
+    }
+
+    private CompletableFuture<?> step() {
+        RoomListWatch watch = next();
+        ListReader reader = namespace.reader(user, client);
+        if (watch == null) {
+            return then(CompletableFuture.completedFuture(true), nothing -> {}, () -> {});
+        }
+        if (!loaded) {
+            return load(reader);
+        }
+        // The other clients come first next time.
+        watches.remove(watch);
+        watches.add(watch);
+        return watch.needsPage ? page(reader, watch) : update(reader, watch);
+    }
+
+    private CompletableFuture<?> load(ListReader reader) {
+        loaded = true;
+        return then(
+                reader.rank(RankQuery.newBuilder().setLimit(Integer.MAX_VALUE).build()),
+                ranked -> {
+                    namespace.follow(
+                            this,
+                            ranked.found().stream()
+                                    .map(room -> room.getChannel())
+                                    .toList());
+                    restartIfFailed(ranked.partial());
+                },
+                () -> loaded = false);
+    }
+
+    private CompletableFuture<?> page(ListReader reader, RoomListWatch watch) {
+        watch.beginPage();
+        return then(
+                reader.page("", watch.limit),
+                page -> {
+                    send(
+                            watch,
+                            RoomListUpdate.newBuilder()
+                                    .setReset(true)
+                                    .addAllRooms(page.getRoomsList())
+                                    .setNext(page.getNext())
+                                    .setPartial(page.getPartial()));
+                    restartIfFailed(page.getPartial());
+                },
+                () -> watch.needsPage = true);
+    }
+
+    private CompletableFuture<?> update(ListReader reader, RoomListWatch watch) {
+        List<String> channels = watch.takeChanged();
+        long changesBefore = ownChanges;
+        return then(
+                reader.listed(channels),
+                listed -> {
+                    Set<String> present = listed.found().stream()
+                            .map(ListedRoom::getRoom)
+                            .map(room -> room.getChannel())
+                            .collect(Collectors.toSet());
+                    // A room that is missing from a partial result may only be unavailable.
+                    Set<String> removed = listed.partial() ? Set.of() : Sets.difference(Set.copyOf(channels), present);
+                    if (changesBefore == ownChanges) {
+                        removed.forEach(channel -> namespace.unfollow(this, channel));
+                    }
+                    send(
+                            watch,
+                            RoomListUpdate.newBuilder()
+                                    .addAllRooms(listed.found())
+                                    .addAllRemoved(removed)
+                                    .setPartial(listed.partial()));
+                    restartIfFailed(listed.partial());
+                    if (listed.partial()) {
+                        watch.needsPage = true;
+                    }
+                },
+                () -> channels.forEach(watch::changed));
+    }
+
+    /** The feed restarts the list when a shard is back, but it knows nothing of a single read that has failed. */
+    private void restartIfFailed(boolean partial) {
+        if (partial && !restartDue && !namespace.feed().lacksShards()) {
+            restartDue = true;
+            loop.schedule(RETRY_MILLIS, () -> {
+                restartDue = false;
+                restart();
+            });
+        }
+    }
+
+    private void send(RoomListWatch watch, RoomListUpdate.Builder update) {
+        watch.sending = true;
+        watch.send(
+                update.setPartial(update.getPartial()
+                                || restartDue
+                                || namespace.feed().lacksShards())
+                        .build(),
+                () -> loop.schedule(PAUSE_MILLIS, () -> {
+                    watch.sending = false;
+                    proceed();
+                }));
+    }
+
+    /** Handles a read's outcome on the loop, and then looks for more work: after a pause if it has failed. */
+    private <T> CompletableFuture<?> then(CompletableFuture<T> read, Consumer<T> succeeded, Runnable failed) {
+        return read.handleAsync(
+                (result, failure) -> {
+                    if (failure == null) {
+                        succeeded.accept(result);
+                        idle();
+                    } else {
+                        failed.run();
+                        loop.schedule(RETRY_MILLIS, this::idle);
+                    }
+                    return true;
+                },
+                loop::execute);
+    }
+
+    private void idle() {
+        busy = false;
+        proceed();
+    }
+}
