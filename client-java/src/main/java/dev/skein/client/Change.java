@@ -1,6 +1,7 @@
 package dev.skein.client;
 
 import dev.skein.core.Checks;
+import java.util.Optional;
 
 /**
  * What a message does to an earlier one of its channel, in a namespace with changes. Publish it with {@link
@@ -11,11 +12,24 @@ import dev.skein.core.Checks;
  * @param expectedVersion 0: any
  * @param moderator whether the message may be another author's
  * @param epoch in which the target was seen; 0: any
+ * @param room for the kind {@link Kind#ROOM}, whose target is 0
  */
-public record Change(Kind kind, long target, String reaction, long expectedVersion, boolean moderator, long epoch) {
+public record Change(
+        Kind kind,
+        long target,
+        String reaction,
+        long expectedVersion,
+        boolean moderator,
+        long epoch,
+        Optional<RoomChange> room) {
 
     public Change {
         Args.wellFormed("reaction", reaction);
+    }
+
+    /** A change of a message. */
+    public Change(Kind kind, long target, String reaction, long expectedVersion, boolean moderator, long epoch) {
+        this(kind, target, reaction, expectedVersion, moderator, epoch, Optional.empty());
     }
 
     /** The kinds of change. */
@@ -27,7 +41,9 @@ public record Change(Kind kind, long target, String reaction, long expectedVersi
         UNREACT,
         READ,
         /** A kind that a later release has added. */
-        UNKNOWN
+        UNKNOWN,
+        /** A {@link RoomChange}. Only a namespace with participants has any. */
+        ROOM
     }
 
     /** Replaces the payload and everything appended to it. */
@@ -60,20 +76,25 @@ public record Change(Kind kind, long target, String reaction, long expectedVersi
         return of(Kind.READ, through, "");
     }
 
+    /** Changes the room or one of its participants. */
+    public static Change ofRoom(RoomChange change) {
+        return new Change(Kind.ROOM, 0, "", 0, false, 0, Optional.of(change));
+    }
+
     /** Fails with {@link Reason#VERSION_CONFLICT} unless the message has this {@link FoldedMessage#version}. */
     public Change ifVersion(long version) {
         Checks.check(version >= 1, "version", version, "1 or more");
-        return new Change(kind, target, reaction, version, moderator, epoch);
+        return new Change(kind, target, reaction, version, moderator, epoch, room);
     }
 
     /** Also for another author's message, or for all users' reaction. Needs the permission {@code delete}. */
     public Change asModerator() {
-        return new Change(kind, target, reaction, expectedVersion, true, epoch);
+        return new Change(kind, target, reaction, expectedVersion, true, epoch, room);
     }
 
     /** Fails if a restore or a forced recovery has given the target's serial to another message since this epoch. */
     public Change inEpoch(long seenIn) {
-        return new Change(kind, target, reaction, expectedVersion, moderator, seenIn);
+        return new Change(kind, target, reaction, expectedVersion, moderator, seenIn, room);
     }
 
     private static Change of(Kind kind, long target, String reaction) {

@@ -1,7 +1,8 @@
 package dev.skein.client;
 
 /**
- * Serials that will never be delivered to this subscription. Only {@link GapCause#SKIPPED} comes in place
+ * Serials that will never be delivered to this subscription. Only {@link GapCause#SKIPPED} and
+ * {@link GapCause#BEFORE_JOIN} come in place
  * of messages that still exist.
  *
  * @param channel full name

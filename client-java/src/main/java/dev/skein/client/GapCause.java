@@ -15,5 +15,7 @@ public enum GapCause {
     /** A later message with the same key replaced each of them. */
     SUPERSEDED,
     /** The subscription was further behind than {@link SummaryOptions#behindMax}. They are still in the history. */
-    SKIPPED
+    SKIPPED,
+    /** The room hides them from this user, who joined later. That includes later changes of those messages. */
+    BEFORE_JOIN
 }

@@ -122,5 +122,15 @@ public enum Reason {
     /** Changes are not enabled in the namespace. */
     CHANGES_OFF,
     /** The user's last message or read marker in the channel is too recent. See {@link SkeinException#retryAfter}. */
-    SLOW_MODE
+    SLOW_MODE,
+    /** The namespace has no participants. */
+    PARTICIPANTS_OFF,
+    /** The user is not a participant of the room, or the room does not exist. */
+    NOT_PARTICIPANT,
+    /** The user is muted in the room; metadata {@code until_ms} holds the end. */
+    MUTED,
+    /** The room exists or is missing, or the named user is banned or no participant. */
+    ROOM_CONFLICT,
+    /** The room has as many participants as allowed, or the user as many rooms. */
+    ROOM_LIMIT
 }

@@ -6,6 +6,7 @@ import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.recovery.Recovery;
+import dev.skein.client.rooms.Rooms;
 import dev.skein.client.topology.Regions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -134,6 +135,11 @@ public interface SkeinClient extends AutoCloseable {
      */
     default CompletableFuture<List<Unread>> unread(String user, List<String> channels) {
         throw new UnsupportedOperationException("unread");
+    }
+
+    /** Rooms with participants, and a user's list of them. */
+    default Rooms rooms() {
+        throw new UnsupportedOperationException("rooms");
     }
 
     /** A channel's present extent. */

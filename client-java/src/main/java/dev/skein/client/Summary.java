@@ -14,9 +14,11 @@ import java.util.OptionalLong;
  * @param removed messages that are gone without a {@link Change#delete}
  * @param totals of the reactions that have changed
  * @param totalsSerial the totals reflect the changes up to here. Ignore them for a page that is not older
- * @param own the user's reactions and last read marker, from any device, in order
+ * @param own the user's reactions and last read marker, and the room changes that concern them, in order
  * @param expiries by serial, how long the new messages with a time to live have left
  * @param viewers if their count has changed: the subscriptions with {@link SummaryOptions#countViewers}, on all nodes
+ * @param roomEvents the first 16 changes of participants since the last summary
+ * @param moreRoomEvents whether there were more of them
  */
 public record Summary(
         Position position,
@@ -26,7 +28,9 @@ public record Summary(
         long totalsSerial,
         List<OwnChange> own,
         Map<Long, Duration> expiries,
-        OptionalLong viewers) {
+        OptionalLong viewers,
+        List<RoomEvent> roomEvents,
+        boolean moreRoomEvents) {
 
     /**
      * The reactions of one message.
@@ -39,10 +43,14 @@ public record Summary(
         }
     }
 
-    /** A reaction or a read marker, and its serial. */
+    /** A reaction, read marker or room change, and its serial. */
     public record OwnChange(long serial, Change change) {}
 
+    /** A room change, its serial, and who sent it; empty for a service that named no user. */
+    public record RoomEvent(long serial, String author, RoomChange change) {}
+
     public Summary {
+        roomEvents = List.copyOf(roomEvents);
         removed = List.copyOf(removed);
         totals = List.copyOf(totals);
         own = List.copyOf(own);

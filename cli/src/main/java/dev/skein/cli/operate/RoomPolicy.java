@@ -60,6 +60,11 @@ final class RoomPolicy {
             description = "Whether an emoji with and without U+FE0F is one reaction.")
     private @Nullable Boolean normalize;
 
+    @Option(
+            names = "--participants",
+            description = "Only a room's participants and services may read and write it. Fixed at creation.")
+    private boolean participants;
+
     /** Replaces some options of a preset with the given ones. */
     RoomOptions over(RoomOptions preset, String namespace) {
         RoomOptions rooms = preset;
@@ -80,6 +85,7 @@ final class RoomPolicy {
         if (compactAfter != null) {
             rooms = rooms.withCompactAfter(Durations.parseLimit("--compact-after", compactAfter));
         }
+        rooms = participants ? rooms.withParticipants(true) : rooms;
         rooms = inMemory == null ? rooms : rooms.withEphemeralInMemory(inMemory);
         return normalize == null ? rooms : rooms.withNormalizeReactions(normalize);
     }
@@ -105,13 +111,23 @@ final class RoomPolicy {
         Map<String, Object> byChannel = new TreeMap<>();
         rooms.slowModeByChannel().forEach((name, pause) -> byChannel.put(name, pause.toMillis()));
         return Json.of(
-                "userConnectionsMax", rooms.userConnectionsMax().orElse(0),
-                "userWritesPerSecond", rooms.userWritesPerSecond().orElse(0),
-                "slowModeMs", rooms.slowMode().orElse(Duration.ZERO).toMillis(),
-                "slowModeMsByChannel", byChannel,
-                "markerIntervalMs", rooms.markerInterval().orElse(Duration.ZERO).toMillis(),
-                "compactAfterMs", rooms.compactAfter().orElse(Duration.ZERO).toMillis(),
-                "ephemeralInMemory", rooms.ephemeralInMemory().orElse(false),
-                "normalizeReactions", rooms.normalizeReactions().orElse(false));
+                "userConnectionsMax",
+                rooms.userConnectionsMax().orElse(0),
+                "userWritesPerSecond",
+                rooms.userWritesPerSecond().orElse(0),
+                "slowModeMs",
+                rooms.slowMode().orElse(Duration.ZERO).toMillis(),
+                "slowModeMsByChannel",
+                byChannel,
+                "markerIntervalMs",
+                rooms.markerInterval().orElse(Duration.ZERO).toMillis(),
+                "compactAfterMs",
+                rooms.compactAfter().orElse(Duration.ZERO).toMillis(),
+                "ephemeralInMemory",
+                rooms.ephemeralInMemory().orElse(false),
+                "normalizeReactions",
+                rooms.normalizeReactions().orElse(false),
+                "participants",
+                rooms.participants().orElse(false));
     }
 }

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
  * @param compactAfter keeps one read marker per user, and withdrawn reactions and deletions for this long
  * @param ephemeralInMemory ephemeral messages from gateways and the server API bypass the log
  * @param normalizeReactions an emoji with and without U+FE0F is one reaction
+ * @param participants only a room's participants and services may read and write it; fixed at creation
  */
 public record RoomOptions(
         OptionalInt userConnectionsMax,
@@ -32,7 +33,8 @@ public record RoomOptions(
         Optional<Duration> markerInterval,
         Optional<Duration> compactAfter,
         Optional<Boolean> ephemeralInMemory,
-        Optional<Boolean> normalizeReactions) {
+        Optional<Boolean> normalizeReactions,
+        Optional<Boolean> participants) {
 
     public RoomOptions {
         slowModeByChannel = Map.copyOf(slowModeByChannel);
@@ -47,6 +49,7 @@ public record RoomOptions(
                 Optional.empty(),
                 Map.of(),
                 Set.of(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -104,6 +107,11 @@ public record RoomOptions(
         return with(copy -> copy.normalizeReactions = Optional.of(value));
     }
 
+    /** With rooms that have participants, or not. */
+    public RoomOptions withParticipants(boolean value) {
+        return with(copy -> copy.participants = Optional.of(value));
+    }
+
     RoomOptions withSpellingsUnchanged() {
         return with(copy -> copy.normalizeReactions = Optional.empty());
     }
@@ -120,7 +128,8 @@ public record RoomOptions(
                 copy.markerInterval,
                 copy.compactAfter,
                 copy.ephemeralInMemory,
-                copy.normalizeReactions);
+                copy.normalizeReactions,
+                copy.participants);
     }
 
     private static final class Copy {
@@ -133,6 +142,7 @@ public record RoomOptions(
         Optional<Duration> compactAfter;
         Optional<Boolean> ephemeralInMemory;
         Optional<Boolean> normalizeReactions;
+        Optional<Boolean> participants;
 
         Copy(RoomOptions of) {
             userConnectionsMax = of.userConnectionsMax;
@@ -144,6 +154,7 @@ public record RoomOptions(
             compactAfter = of.compactAfter;
             ephemeralInMemory = of.ephemeralInMemory;
             normalizeReactions = of.normalizeReactions;
+            participants = of.participants;
         }
     }
 }

@@ -15,7 +15,6 @@ import dev.skein.proto.client.v1.CountUnreadResponse;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,19 +62,7 @@ record FoldedRequests(Requests requests, Duration timeout) {
     private static FoldedPage toPage(FoldedQuery query, MessageReader reader, FoldedHistoryResponse response) {
         long epoch = response.getPosition().getEpoch();
         List<FoldedMessage> messages = response.getMessagesList().stream()
-                .map(folded -> new FoldedMessage(
-                        reader.read(epoch, folded.getMessage()),
-                        folded.getAppendsList().stream().map(Wire::payload).toList(),
-                        folded.getVersion(),
-                        Optional.of(folded.getEditedMs())
-                                .filter(millis -> millis != 0)
-                                .map(Instant::ofEpochMilli),
-                        folded.getReactionsList().stream()
-                                .map(total -> new FoldedMessage.Reaction(
-                                        total.getReaction(), total.getCount(), total.getOwn()))
-                                .toList(),
-                        folded.hasEditor() ? Optional.of(folded.getEditor()) : Optional.empty(),
-                        response.getJson()))
+                .map(folded -> reader.read(epoch, folded, response.getJson()))
                 .toList();
         return new FoldedPage(
                 messages,

@@ -73,7 +73,10 @@ import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
 import dev.skein.client.internal.pattern.PatternContext;
 import dev.skein.client.internal.pattern.PatternSubscriptions;
+import dev.skein.client.internal.rooms.RoomListStreams;
+import dev.skein.client.internal.rooms.RoomRequests;
 import dev.skein.client.recovery.Recovery;
+import dev.skein.client.rooms.Rooms;
 import dev.skein.client.topology.Regions;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -142,6 +145,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     private final Optional<SuppliedCredentials> credentials;
     private final Workers workers;
     private final PatternSubscriptions patterns;
+    private final RoomListStreams roomLists;
     private final KnownChannels channels = new KnownChannels();
 
     // Of the loop.
@@ -197,8 +201,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 counters,
                 DedicatedStream.opener(transport, ConsumersGrpc.getConsumeMethod(), loop),
                 this::publish));
-        this.patterns = new PatternSubscriptions(
-                new PatternContext(loop, timers, callbacks, listeners, random, counters), loop::offer);
+        PatternContext streams = new PatternContext(loop, timers, callbacks, listeners, random, counters);
+        this.patterns = new PatternSubscriptions(streams, loop::offer);
+        this.roomLists = new RoomListStreams(streams, loop::offer);
     }
 
     private static Callbacks callbacks(ClientSettings settings, String name) {
@@ -407,6 +412,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     }
 
     @Override
+    public Rooms rooms() {
+        return new RoomRequests(requests, settings.requestTimeout(), this::publish, roomLists, "");
+    }
+
+    @Override
     public CompletableFuture<ChannelExtent> describeChannel(String channel) {
         return reads.describeChannel(channel);
     }
@@ -549,6 +559,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
             attendance.close(cause);
             workers.abortAll(cause);
             patterns.close(cause);
+            roomLists.close(cause);
             attach.close();
             session.close(cause);
             requests.failAll(cause);
@@ -592,6 +603,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         if (link instanceof SessionStream stream) {
             attendance.attached(events -> PresenceLink.open(stream.channel(), loop, events));
             patterns.moveTo(stream.channel());
+            roomLists.moveTo(stream.channel());
         }
         refreshWorkers();
         workers.attached(link.endpoint());
@@ -616,6 +628,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         attendance.detached();
         workers.detached();
         patterns.moveTo(null);
+        roomLists.moveTo(null);
         publishBytesMax = PUBLISH_BYTES_DEFAULT;
         routeFinder.stopWatching();
         refresh.stop();

@@ -23,7 +23,7 @@ final class ChannelCursor implements AutoCloseable {
         this.reader = file.map(ShardFile::channels);
     }
 
-    /** All records of a channel whose name is not before the previous one; none if the file lacks it. */
+    /** The serials and gaps of a channel whose name is not before the previous one; none if the file lacks it. */
     List<ChannelState> find(ByteString channel) {
         if (!channel.equals(name)) {
             name = channel;
@@ -33,7 +33,7 @@ final class ChannelCursor implements AutoCloseable {
                                     .compare(ahead.element().getChannelBytes(), channel)
                             <= 0) {
                 ChannelState next = ahead.remove();
-                if (next.getChannelBytes().equals(channel)) {
+                if (next.getChannelBytes().equals(channel) && next.getParticipantsCount() == 0) {
                     records.add(next);
                 }
             }

@@ -84,6 +84,9 @@ final class NamespaceImport {
             merged.setFloorTimeMs(Math.max(merged.getFloorTimeMs(), summary.getFloorTimeMs()));
             report(0);
         }
+        if (plan.spec().getRooms().getParticipants()) {
+            plan.shards().forEach(shard -> RestoredRooms.forEach(shard, targets::add));
+        }
         return merged.addAllEpochs(newestFirst(lineages)).build();
     }
 

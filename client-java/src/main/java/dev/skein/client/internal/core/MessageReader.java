@@ -2,6 +2,7 @@ package dev.skein.client.internal.core;
 
 import com.google.protobuf.ByteString;
 import dev.skein.client.Author;
+import dev.skein.client.FoldedMessage;
 import dev.skein.client.Header;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
@@ -51,6 +52,20 @@ public final class MessageReader {
                 body.getHeadersCount() == 0 && body.getUser().isEmpty()
                         ? Optional.empty()
                         : Authors.of(body).map(MessageReader::author));
+    }
+
+    /** @param json whether the namespace requires JSON */
+    public FoldedMessage read(long epoch, dev.skein.proto.client.v1.FoldedMessage folded, boolean json) {
+        return new FoldedMessage(
+                read(epoch, folded.getMessage()),
+                folded.getAppendsList().stream().map(Wire::payload).toList(),
+                folded.getVersion(),
+                Optional.of(folded.getEditedMs()).filter(millis -> millis != 0).map(Instant::ofEpochMilli),
+                folded.getReactionsList().stream()
+                        .map(total -> new FoldedMessage.Reaction(total.getReaction(), total.getCount(), total.getOwn()))
+                        .toList(),
+                folded.hasEditor() ? Optional.of(folded.getEditor()) : Optional.empty(),
+                json);
     }
 
     private static Author author(ClientInfo info) {

@@ -44,6 +44,11 @@ public record Summaries(SummaryOptions options, Consumer<Summary> listener) {
                 frame.getExpiriesList().stream()
                         .collect(Collectors.toMap(
                                 MessageExpiry::getSerial, expiry -> Duration.ofMillis(expiry.getExpiresInMs()))),
-                frame.getViewers() == 0 ? OptionalLong.empty() : OptionalLong.of(frame.getViewers())));
+                frame.getViewers() == 0 ? OptionalLong.empty() : OptionalLong.of(frame.getViewers()),
+                frame.getRoomEventsList().stream()
+                        .map(event -> new Summary.RoomEvent(
+                                event.getSerial(), event.getAuthor(), RoomWire.change(event.getChange())))
+                        .toList(),
+                frame.getMoreRoomEvents()));
     }
 }

@@ -28,6 +28,7 @@ public final class Wire {
             case GAP_CAUSE_DELETED -> GapCause.DELETED;
             case GAP_CAUSE_SUPERSEDED -> GapCause.SUPERSEDED;
             case GAP_CAUSE_SKIPPED -> GapCause.SKIPPED;
+            case GAP_CAUSE_BEFORE_JOIN -> GapCause.BEFORE_JOIN;
             default -> GapCause.UNKNOWN;
         };
     }
@@ -82,8 +83,9 @@ public final class Wire {
     }
 
     static dev.skein.proto.client.v1.Change change(Change change) {
-        return dev.skein.proto.client.v1.Change.newBuilder()
-                .setKind(ChangeKinds.parse(change.kind().name().toLowerCase(Locale.ROOT))
+        var wire = dev.skein.proto.client.v1.Change.newBuilder();
+        change.room().map(RoomWire::change).ifPresent(wire::setRoom);
+        return wire.setKind(ChangeKinds.parse(change.kind().name().toLowerCase(Locale.ROOT))
                         .orElse(ChangeKind.CHANGE_KIND_UNSPECIFIED))
                 .setTarget(change.target())
                 .setReaction(change.reaction())
@@ -100,6 +102,7 @@ public final class Wire {
                 change.getReaction(),
                 change.getExpectedVersion(),
                 change.getModerator(),
-                change.getEpoch());
+                change.getEpoch(),
+                change.hasRoom() ? Optional.of(RoomWire.change(change.getRoom())) : Optional.empty());
     }
 }

@@ -26,6 +26,7 @@ final class RoomValues {
         rooms.compactAfter().map(Duration::toMillis).ifPresent(wire::setCompactAfterMs);
         rooms.ephemeralInMemory().ifPresent(wire::setEphemeralInMemory);
         rooms.normalizeReactions().ifPresent(wire::setNormalizeReactions);
+        rooms.participants().ifPresent(wire::setParticipants);
         return wire.build();
     }
 
@@ -39,7 +40,8 @@ final class RoomValues {
                 ifSet(wire.hasMarkerIntervalMs(), Duration.ofMillis(wire.getMarkerIntervalMs())),
                 ifSet(wire.hasCompactAfterMs(), Duration.ofMillis(wire.getCompactAfterMs())),
                 ifSet(wire.hasEphemeralInMemory(), wire.getEphemeralInMemory()),
-                ifSet(wire.hasNormalizeReactions(), wire.getNormalizeReactions()));
+                ifSet(wire.hasNormalizeReactions(), wire.getNormalizeReactions()),
+                ifSet(wire.hasParticipants(), wire.getParticipants()));
     }
 
     private static <T> Optional<T> ifSet(boolean set, T value) {

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * What a pattern subscription uses of its client.
+ * What a pattern subscription or a watched list of rooms uses of its client.
  *
  * @param loop the client's loop
  * @param timers of the loop

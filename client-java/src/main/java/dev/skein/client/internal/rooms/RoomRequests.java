@@ -1,0 +1,155 @@
+package dev.skein.client.internal.rooms;
+
+import dev.skein.client.Change;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Receipt;
+import dev.skein.client.RoomChange;
+import dev.skein.client.internal.core.Wire;
+import dev.skein.client.internal.grpc.Requests;
+import dev.skein.client.rooms.ParticipantPage;
+import dev.skein.client.rooms.ParticipantQuery;
+import dev.skein.client.rooms.ReactionPage;
+import dev.skein.client.rooms.ReactionQuery;
+import dev.skein.client.rooms.Room;
+import dev.skein.client.rooms.RoomListListener;
+import dev.skein.client.rooms.RoomListWatch;
+import dev.skein.client.rooms.RoomPage;
+import dev.skein.client.rooms.RoomQuery;
+import dev.skein.client.rooms.Rooms;
+import dev.skein.core.Checks;
+import dev.skein.proto.client.v1.DescribeRoomRequest;
+import dev.skein.proto.client.v1.DescribeRoomResponse;
+import dev.skein.proto.client.v1.ListParticipantsRequest;
+import dev.skein.proto.client.v1.ListParticipantsResponse;
+import dev.skein.proto.client.v1.ListReactionsRequest;
+import dev.skein.proto.client.v1.ListReactionsResponse;
+import dev.skein.proto.client.v1.ListRoomsRequest;
+import dev.skein.proto.client.v1.ListRoomsResponse;
+import dev.skein.proto.client.v1.RoomsGrpc;
+import dev.skein.proto.client.v1.WatchRoomsRequest;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+
+/**
+ * The calls on rooms. Thread-safe.
+ *
+ * @param user empty: the credential's
+ */
+public record RoomRequests(
+        Requests requests,
+        Duration timeout,
+        BiFunction<String, OutgoingMessage, CompletableFuture<Receipt>> publisher,
+        RoomListStreams streams,
+        String user)
+        implements Rooms {
+
+    @Override
+    public Rooms forUser(String name) {
+        Checks.check(!name.isEmpty(), "user", "empty", "a name");
+        return new RoomRequests(requests, timeout, publisher, streams, name);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> change(String channel, RoomChange change) {
+        OutgoingMessage message = OutgoingMessage.ofChange(Change.ofRoom(change));
+        return publisher.apply(channel, user.isEmpty() ? message : message.withUser(user));
+    }
+
+    @Override
+    public CompletableFuture<String> openDirect(String namespace, String otherUser) {
+        Checks.check(!otherUser.isEmpty(), "otherUser", "empty", "a name");
+        return describe(namespace, otherUser)
+                .thenCompose(room -> change(room.channel(), RoomChange.of(RoomChange.Action.OPEN_DIRECT, otherUser))
+                        .thenApply(receipt -> room.channel()));
+    }
+
+    @Override
+    public CompletableFuture<Room> describe(String channel) {
+        return describe(channel, "");
+    }
+
+    private CompletableFuture<Room> describe(String channel, String directWith) {
+        DescribeRoomRequest request = DescribeRoomRequest.newBuilder()
+                .setChannel(channel)
+                .setDirectWith(directWith)
+                .setUser(user)
+                .build();
+        return this.<DescribeRoomResponse>read((stub, answer) -> stub.describeRoom(request, answer))
+                .thenApply(response -> RoomResults.room(response.getRoom(), response.getPosition()));
+    }
+
+    @Override
+    public CompletableFuture<ParticipantPage> participants(ParticipantQuery query) {
+        ListParticipantsRequest request = ListParticipantsRequest.newBuilder()
+                .setChannel(query.channel())
+                .setAfter(query.after())
+                .setLimit(query.limit())
+                .setSeen(query.seen())
+                .setBanned(query.banned())
+                .build();
+        return this.<ListParticipantsResponse>read((stub, answer) -> stub.listParticipants(request, answer))
+                .thenApply(page -> new ParticipantPage(
+                        page.getParticipantsList().stream()
+                                .map(RoomResults::participant)
+                                .toList(),
+                        Wire.position(page.getPosition()),
+                        RoomResults.unlessEmpty(page.getNext()).map(query::withAfter)));
+    }
+
+    @Override
+    public CompletableFuture<ReactionPage> reactions(ReactionQuery query) {
+        ListReactionsRequest request = ListReactionsRequest.newBuilder()
+                .setChannel(query.channel())
+                .setTarget(query.target())
+                .setReaction(query.reaction())
+                .setAfter(query.after())
+                .setLimit(query.limit())
+                .build();
+        return this.<ListReactionsResponse>read((stub, answer) -> stub.listReactions(request, answer))
+                .thenApply(page -> new ReactionPage(
+                        page.getUsersList(),
+                        Optional.of(page.getNext())
+                                .filter(next -> next != 0)
+                                .map(next -> new ReactionQuery(
+                                        query.channel(), query.target(), query.reaction(), next, query.limit()))));
+    }
+
+    @Override
+    public CompletableFuture<RoomPage> list(RoomQuery query) {
+        ListRoomsRequest request = ListRoomsRequest.newBuilder()
+                .setNamespace(query.namespace())
+                .setUser(user)
+                .setAfter(query.after())
+                .setLimit(query.limit())
+                .setConsistent(query.consistent())
+                .build();
+        return this.<ListRoomsResponse>read((stub, answer) -> stub.listRooms(request, answer))
+                .thenApply(page -> new RoomPage(
+                        RoomResults.listed(page.getRoomsList()),
+                        RoomResults.next(query, page.getNext()),
+                        page.getPartial()));
+    }
+
+    @Override
+    public RoomListWatch watch(String namespace, int limit, RoomListListener listener) {
+        return streams.open(
+                WatchRoomsRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setUser(user)
+                        .setLimit(limit)
+                        .build(),
+                listener);
+    }
+
+    private <T> CompletableFuture<T> read(BiConsumer<RoomsGrpc.RoomsStub, StreamObserver<T>> call) {
+        return requests.read(
+                timeout,
+                (via, millis, answer) ->
+                        call.accept(RoomsGrpc.newStub(via).withDeadlineAfter(millis, TimeUnit.MILLISECONDS), answer));
+    }
+}

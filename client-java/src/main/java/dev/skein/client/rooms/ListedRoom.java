@@ -1,0 +1,24 @@
+package dev.skein.client.rooms;
+
+import dev.skein.client.FoldedMessage;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A room in a user's list. If the caller may not read its history, it has only the channel, role and activity.
+ *
+ * @param activity when its last message was published or the user joined, whichever is later
+ * @param lastMessage the newest that the user may read, without reactions
+ * @param lastMessageOmitted that message has more than 4 KiB or 64 appends, so its content is left out
+ * @param unread other users' messages after the user's read marker, and after they joined
+ * @param moreUnread counting stopped at 100
+ * @param markedUnread see {@link dev.skein.client.RoomChange#markUnread}
+ */
+public record ListedRoom(
+        Room room,
+        Instant activity,
+        Optional<FoldedMessage> lastMessage,
+        boolean lastMessageOmitted,
+        int unread,
+        boolean moreUnread,
+        boolean markedUnread) {}

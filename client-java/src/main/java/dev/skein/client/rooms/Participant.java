@@ -1,0 +1,15 @@
+package dev.skein.client.rooms;
+
+import dev.skein.client.RoomRole;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A user in a room. A {@link dev.skein.client.Member}, in contrast, is a connection that is present.
+ *
+ * @param role {@code NONE} for a banned user
+ * @param joinedSerial at which they became a participant
+ * @param mutedUntil while they are muted
+ * @param read their read marker; 0: none
+ */
+public record Participant(String user, RoomRole role, long joinedSerial, Optional<Instant> mutedUntil, long read) {}

@@ -1,0 +1,47 @@
+package dev.skein.client.rooms;
+
+import dev.skein.client.Receipt;
+import dev.skein.client.RoomChange;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The rooms of namespaces with participants. With a user's token, every call is that user's. A service may do
+ * everything, and names a user with {@link #forUser}. Thread-safe. Failures are {@code SkeinException}s.
+ */
+public interface Rooms {
+
+    /**
+     * The same calls in a user's name: they are the author of changes, and lists and descriptions are theirs. A service
+     * keeps its own rights, whatever the user's role.
+     */
+    Rooms forUser(String user);
+
+    /**
+     * Publishes a change exactly once, in order with this client's messages to the room. If the room is in that state
+     * already, the receipt is a duplicate.
+     */
+    CompletableFuture<Receipt> change(String channel, RoomChange change);
+
+    /** Opens the user's conversation with another, and returns its channel. Both always get the same one. */
+    CompletableFuture<String> openDirect(String namespace, String otherUser);
+
+    /** A room, if it is open or the caller is a participant or a service. */
+    CompletableFuture<Room> describe(String channel);
+
+    /** A page of a room's participants, by name. */
+    CompletableFuture<ParticipantPage> participants(ParticipantQuery query);
+
+    /** A page of the users who have added a reaction. It works in any namespace with changes. */
+    CompletableFuture<ReactionPage> reactions(ReactionQuery query);
+
+    /** A page of the user's rooms, by latest activity. */
+    CompletableFuture<RoomPage> list(RoomQuery query);
+
+    /**
+     * Follows the user's rooms. The listener gets the first page, and then each change of any of them. After a lost
+     * connection it gets the first page again.
+     *
+     * @param limit rooms of the first page, 1 to 100
+     */
+    RoomListWatch watch(String namespace, int limit, RoomListListener listener);
+}
