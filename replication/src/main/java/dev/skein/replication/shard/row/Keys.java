@@ -131,7 +131,7 @@ public final class Keys {
     public static final byte PARTICIPANTS = 'c';
 
     /** User, channel name to when they joined: {@link #PARTICIPANTS} the other way round, and a count for each user. */
-    public static final byte USER_ROOMS = 'h';
+    public static final byte USER_ROOMS = 'i';
 
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
