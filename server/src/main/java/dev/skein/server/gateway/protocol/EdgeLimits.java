@@ -77,12 +77,6 @@ public final class EdgeLimits {
     /** Pings of a WebSocket's client between two of ours. Reached: 3013. */
     public static final int PINGS_MAX = 256;
 
-    /** Unsolicited pongs and small fragments of a WebSocket's client in the same time. Reached: 3013. */
-    public static final int IDLE_FRAMES_MAX = 4_096;
-
-    /** A fragment below this size, other than a message's last, is a small one. */
-    public static final int FRAGMENT_BYTES_MIN = 64;
-
     /** How often a session whose client has left looks whether its publishes are answered. */
     public static final int LINGER_TRY_MILLIS = 10;
 

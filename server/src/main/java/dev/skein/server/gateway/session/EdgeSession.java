@@ -235,6 +235,18 @@ public final class EdgeSession implements Live {
         frames.received(frame);
     }
 
+    /** Runs the decoding of its bytes. A client that has not signed in yet counts as a user of its own. */
+    public void readInSlice(Runnable work) {
+        Caller caller = credential.caller();
+        boolean signsIn = caller == null && parts.access().isPresent();
+        parts.runInSlice(loop, signsIn ? (long) System.identityHashCode(this) << 1 | 1 : Caller.shareOf(caller), work);
+    }
+
+    /** More undecoded bytes wait, or fewer. Returns false if that is over a limit, which ends the session. */
+    public boolean backlogged(int bytes) {
+        return commands.backlogged(bytes);
+    }
+
     /** The client has shown that it is there. Its pong, or the ping, may be waiting behind other bytes. */
     public void heard() {
         if (pinged) {
@@ -253,6 +265,9 @@ public final class EdgeSession implements Live {
      * arrived is answered, or a publish would have timed out.
      */
     public void gone() {
+        presence.close();
+        credential.disconnected();
+        shared.registry().release(this);
         linger(parts.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(EdgeLimits.PUBLISH_TIMEOUT_MILLIS));
     }
 

@@ -8,7 +8,6 @@ import dev.skein.server.gateway.protocol.Farewell;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +43,7 @@ final class IncomingCommands {
     private final Queue<byte[]> frames = new ArrayDeque<>(1);
     private Iterator<Command> commands = Collections.emptyIterator();
     private int frameBytes;
+    private int undecodedBytes;
     private long chargedShare;
     private long chargedBytes;
     private boolean stepping;
@@ -70,6 +70,12 @@ final class IncomingCommands {
         if (frameBytes > EdgeLimits.BACKLOG_BYTES_TO_PAUSE) {
             pause(true);
         }
+    }
+
+    /** Counts the bytes that wait in front of the frames towards the same limits. Returns false beyond them. */
+    boolean backlogged(int bytes) {
+        undecodedBytes += bytes;
+        return limit();
     }
 
     boolean isIdle() {
@@ -115,12 +121,13 @@ final class IncomingCommands {
         byte[] frame = frames.poll();
         if (frame != null) {
             frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
-            List<Command> decoded = transport.codec().decode(frame);
-            if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(decoded)) {
-                session.close(Farewell.TOO_BIG);
+            if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(frame)) {
+                // The session goes on until the connection has closed, so earlier publishes are stored.
+                dropWaiting();
+                transport.close(Farewell.TOO_BIG);
                 return;
             }
-            commands = decoded.iterator();
+            commands = transport.codec().decode(frame).iterator();
         }
         while (commands.hasNext()) {
             session.handle(commands.next());
@@ -128,25 +135,32 @@ final class IncomingCommands {
     }
 
     /** SDKs put all subscribes of a reconnect into one frame. */
-    private static boolean onlySubscribes(List<Command> frame) {
-        return frame.stream()
-                .allMatch(
-                        command -> command.hasSubscribe() && command.getSerializedSize() <= EdgeLimits.FRAME_BYTES_MAX);
+    private boolean onlySubscribes(byte[] frame) {
+        try {
+            return transport.codec().decode(frame).stream()
+                    .allMatch(command ->
+                            command.hasSubscribe() && command.getSerializedSize() <= EdgeLimits.FRAME_BYTES_MAX);
+        } catch (BadFrameException malformed) {
+            return false;
+        }
     }
 
     /** A pause is no bound: HTTP requests ignore it, and Netty reads a socket that its peer has closed to the end. */
-    private void limit() {
+    private boolean limit() {
         if (session.share() != chargedShare) {
             backlogs.add(chargedShare, -chargedBytes);
             chargedShare = session.share();
             chargedBytes = 0;
         }
-        long more = chargedShare == Caller.SERVICE_SHARE ? 0 : frameBytes - chargedBytes;
+        long bytes = (long) frameBytes + undecodedBytes;
+        long more = chargedShare == Caller.SERVICE_SHARE ? 0 : bytes - chargedBytes;
         chargedBytes += more;
-        if (!backlogs.add(chargedShare, more) || frameBytes > EdgeLimits.BACKLOG_BYTES_MAX) {
+        boolean within = backlogs.add(chargedShare, more) && bytes <= EdgeLimits.BACKLOG_BYTES_MAX;
+        if (!within && !closed) {
             pause(true);
             session.close(Farewell.TOO_MANY_REQUESTS);
         }
+        return within;
     }
 
     private void pause(boolean wanted) {

@@ -203,6 +203,11 @@ final class SessionCredential {
     /** The session has ended. */
     void close() {
         lifetime.cancel(null);
+        disconnected();
+    }
+
+    /** The connection no longer counts towards the credential's quota. */
+    void disconnected() {
         if (caller != null) {
             caller.closeStream();
         }

@@ -129,7 +129,6 @@ public final class EdgeUpgrade {
             ClientRequest opening,
             Optional<byte[]> first) {
         context.pipeline()
-                .addLast("fragments", transport.fragmentCounter())
                 .addLast("frames", new WebSocketFrameAggregator(EdgeLimits.SUBSCRIBES_BYTES_MAX))
                 .addLast("session", transport);
         context.pipeline().remove(RequestDeadline.class);

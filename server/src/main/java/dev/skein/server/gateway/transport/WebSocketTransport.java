@@ -10,9 +10,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -47,10 +45,8 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     /** What the client has pinged since it was pinged itself. */
     private int pings;
 
-    /** The frames without commands that it has sent since then, and after the close all frames. */
-    private int idleFrames;
-
-    private boolean flooded;
+    private boolean commandsWait;
+    private boolean bytesWait;
 
     /** The bytes that were sent up to the session's last ping. */
     private long pingedAtBytes;
@@ -67,6 +63,23 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     void attach(EdgeSession opened) {
         session = opened;
+        connection.pipeline().addFirst(new SlicedReads(new SlicedReads.Owner() {
+            @Override
+            public void runInSlice(Runnable work) {
+                opened.readInSlice(work);
+            }
+
+            @Override
+            public boolean backlogged(int bytes) {
+                return opened.backlogged(bytes);
+            }
+
+            @Override
+            public void pause(boolean paused) {
+                bytesWait = paused;
+                updatePause();
+            }
+        }));
     }
 
     @Override
@@ -78,7 +91,6 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
             received(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof PongWebSocketFrame && codec.isOneWay() && session != null) {
             session.ponged();
-            countIdle(1);
         } else if (frame instanceof PongWebSocketFrame) {
             acknowledged(frame);
         } else if (frame instanceof PingWebSocketFrame) {
@@ -106,38 +118,6 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
                 session.heard();
             }
             resume();
-        } else {
-            countIdle(1);
-        }
-    }
-
-    /** Sees each frame before its message is assembled. */
-    ChannelHandler fragmentCounter() {
-        return new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext context, Object message) {
-                if (message instanceof WebSocketFrame frame) {
-                    int bytes = frame.content().readableBytes();
-                    if (closing) {
-                        countIdle(1 + bytes / EdgeLimits.FRAGMENT_BYTES_MIN);
-                    } else if (!frame.isFinalFragment() && bytes < EdgeLimits.FRAGMENT_BYTES_MIN) {
-                        countIdle(1);
-                    }
-                }
-                context.fireChannelRead(message);
-            }
-        };
-    }
-
-    /** No time slice covers such frames, so the socket of a client that floods the node with them is never read again. */
-    private void countIdle(int count) {
-        idleFrames += count;
-        if (idleFrames > EdgeLimits.IDLE_FRAMES_MAX && !flooded) {
-            flooded = true;
-            pauseReading(true);
-            if (session != null && !closing) {
-                session.close(Farewell.TOO_MANY_REQUESTS);
-            }
         }
     }
 
@@ -229,7 +209,6 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     public void pinged() {
         pings = 0;
-        idleFrames = 0;
         pingedAtBytes = frames.sentBytes();
         if (codec.isOneWay() && !closing) {
             connection.writeAndFlush(new PingWebSocketFrame());
@@ -266,10 +245,16 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     @Override
     public void pauseReading(boolean paused) {
+        commandsWait = paused;
+        updatePause();
+    }
+
+    private void updatePause() {
+        boolean paused = commandsWait || bytesWait;
         if (paused && connection.pipeline().get(ReadGate.class) == null) {
             connection.pipeline().addFirst(new ReadGate());
         }
-        connection.config().setAutoRead(!paused && !flooded);
+        connection.config().setAutoRead(!paused);
     }
 
     /** Netty's decoders go on reading by themselves while a message is incomplete, also during a pause. */

@@ -130,6 +130,14 @@ public final class SessionRegistry {
         return refusal == null;
     }
 
+    /** Undoes {@link #charge}. More than once does no harm. */
+    public void release(ClientSession session) {
+        Long share = charged.remove(session);
+        if (share != null) {
+            sessionShares.release(share);
+        }
+    }
+
     private void evictIfExcessive(ClientSession session) {
         Long share = charged.get(session);
         if (share == null) {
@@ -232,10 +240,7 @@ public final class SessionRegistry {
 
         public void remove(ClientSession session) {
             open.remove(session);
-            Long share = charged.remove(session);
-            if (share != null) {
-                sessionShares.release(share);
-            }
+            release(session);
         }
 
         public int count() {
