@@ -255,6 +255,11 @@ public record NamespaceSpec(
         return toBuilder().changes(true).build();
     }
 
+    /** A copy whose channels are rooms with participants. That includes {@link #withChanges}. Needs feature level 8. */
+    public NamespaceSpec withParticipants() {
+        return withChanges().toBuilder().rooms(rooms.withParticipants(true)).build();
+    }
+
     /** Sets options by name. Not thread-safe. */
     public static final class Builder {
         private final String name;

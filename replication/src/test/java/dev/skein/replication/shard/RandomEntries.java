@@ -2,7 +2,9 @@ package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.PresenceEnter;
@@ -104,6 +106,9 @@ public final class RandomEntries {
         for (int i = random.nextInt(4); i > 0; i--) {
             entry.addSections(section());
         }
+        if (hasRooms() && random.nextInt(3) == 0) {
+            entry.addSections(roomChange());
+        }
         if (random.nextInt(15) == 0) {
             entry.setTrimBeforeMs(time - random.nextInt(300));
         }
@@ -120,6 +125,27 @@ public final class RandomEntries {
             entry.addPresence(presence());
         }
         return commands == null ? entry.build() : commands.complete(entry);
+    }
+
+    private boolean hasRooms() {
+        return commands != null && feature == Feature.CHANGES && levels.get(1) >= FeatureLevel.CROWDS;
+    }
+
+    /** Any action, allowed or not. */
+    private PublishSection.Builder roomChange() {
+        MessageBody.Builder body = MessageBody.newBuilder().setUser("u" + random.nextInt(3));
+        body.getChangeBuilder()
+                .setKind(ChangeKind.CHANGE_KIND_ROOM)
+                .getRoomBuilder()
+                .setActionValue(random.nextInt(RoomAction.values().length))
+                .setUser("u" + random.nextInt(3))
+                .setRoleValue(1 + random.nextInt(3))
+                .setMuteMs(random.nextInt(100));
+        return PublishSection.newBuilder()
+                .setByUser(random.nextInt(3) == 0)
+                .addChannels(SectionChannel.newBuilder()
+                        .setChannel("default:c" + random.nextInt(CHANNELS))
+                        .addMessages(body.build().toByteString()));
     }
 
     private Cleanup cleanup() {
@@ -270,6 +296,9 @@ public final class RandomEntries {
         if (hasLevel(FeatureLevel.BOUNDED_STATE)) {
             policy.setFeatureLevel(levels.floorEntry(entries).getValue());
             policy.getRetentionBuilder().setForgetChannelsAfterMs(random.nextInt(3) * 4);
+        }
+        if (hasRooms()) {
+            policy.setUserRoomsMax(CHANNELS - 1);
         }
         if (commands != null) {
             policy.setChanges(feature == Feature.CHANGES && hasLevel(FeatureLevel.COMBINED));

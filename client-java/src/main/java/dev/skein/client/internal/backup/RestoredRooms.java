@@ -27,11 +27,13 @@ final class RestoredRooms {
         ShardFile newest = plan.recovery().map(EpochChange::after).orElse(plan.last());
         Set<String> earlier = new HashSet<>();
         if (!plan.hasLaterRemovals()) {
-            plan.settled().filter(file -> !file.equals(newest)).ifPresent(file -> file.forEachChannel(channel -> {
-                if (onlyRoom(channel, target)) {
-                    earlier.add(channel.getChannel());
-                }
-            }));
+            plan.settled()
+                    .filter(file -> !file.equals(newest))
+                    .ifPresent(file -> file.forEachChannel(channel -> {
+                        if (onlyRoom(channel, target)) {
+                            earlier.add(channel.getChannel());
+                        }
+                    }));
         }
         newest.forEachChannel(channel -> {
             if (!earlier.contains(channel.getChannel())) {

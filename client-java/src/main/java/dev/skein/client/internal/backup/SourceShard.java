@@ -84,7 +84,8 @@ final class SourceShard implements AutoCloseable {
 
     /** Passes on the channels, and returns the shard's summary. */
     ShardSummary readChannels(Consumer<ChannelState> target) {
-        Consumer<ChannelState> exempting = channel -> RestoredRooms.withoutRoom(channel, rest -> earlier.exempt(rest, target));
+        Consumer<ChannelState> exempting =
+                channel -> RestoredRooms.withoutRoom(channel, rest -> earlier.exempt(rest, target));
         ShardSummary summary = readFilesChannels(exempting);
         plan.recovery().ifPresent(change -> change.forEachRemoval(exempting));
         return summary;
