@@ -61,6 +61,14 @@ class BenchSystemTest {
     }
 
     @Test
+    void participantsAreMeasuredInRoomsOfBothSizesAndInAList() throws IOException {
+        JsonNode row = runOnce("participants", "--seconds=1", "--subscribers=200", "--channels=40");
+
+        assertTrue(row.get("largeBySmallRoom").asDouble() > 0, row::toString);
+        assertTrue(row.get("listByPage").asDouble() > 0, row::toString);
+    }
+
+    @Test
     void manyUsersReactInOneRoom() throws IOException {
         JsonNode row = runOnce("reactions", "--seconds=2", "--subscribers=20");
 

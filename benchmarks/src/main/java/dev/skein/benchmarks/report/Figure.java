@@ -29,6 +29,12 @@ public enum Figure {
     TENFOLD_BY_FOLDED("tenfoldByFolded", "10x/folded", 2, false),
     POPULAR_BY_FOLDED("popularByFolded", "popular/folded", 2, false),
     STREAMING_BY_FOLDED("streamingByFolded", "streaming/folded", 2, false),
+    /** The servers' CPU time for a user's publish to a large room, by that for a small one. */
+    LARGE_BY_SMALL_ROOM("largeBySmallRoom", "large/small", 2, false),
+    /** The median time for the first page of a user's rooms, by that for a page of folded history. */
+    LIST_BY_PAGE("listByPage", "list/page", 2, false),
+    /** Heap in use of one server that one more participant takes, in bytes. */
+    HEAP_PER_PARTICIPANT("heapBytesPerParticipant", "heap B/participant", 1, false),
     /** Bytes that all servers read, from files and sockets, for each byte of payload in a page. */
     BYTES_READ("bytesReadPerPayloadByte", "read/B", 1, false),
     /** Snapshots of replicas that the workload requested, and that were taken during the run. */

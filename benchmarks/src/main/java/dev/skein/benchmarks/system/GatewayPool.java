@@ -88,6 +88,11 @@ public final class GatewayPool implements AutoCloseable {
         return ready;
     }
 
+    /** The gRPC address of the first gateway. */
+    public String clientAddress() {
+        return wanted.get(0).node().client();
+    }
+
     /** A metric without labels, added up over the storage nodes and the gateways. */
     public double total(String metric) throws IOException {
         double total = 0;

@@ -64,6 +64,7 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String o
             "gateway-ramp",
             "audience",
             "neighbour",
+            "participants",
             "reactions",
             "broadcast");
 

@@ -23,6 +23,7 @@ public final class Workloads {
             new Rooms(),
             new Pages(),
             new FoldedPages(),
+            new Participants(),
             new MassExpiry(),
             Throughput.slowDisk(),
             new Overload(),
