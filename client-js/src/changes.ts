@@ -1,12 +1,14 @@
 import { check, type SkeinError, toError } from './errors.js';
 import {
-  type ChangeKind, type Message, type Page, type Position, toMessage, toPosition, type WireMessage, type WirePosition,
+  type ChangeKind, copyData, type Message, type Page, type Position, toMessage, toPosition, type WireMessage,
+  type WirePosition,
 } from './messages.js';
+import { checkRoomChange, type RoomChange, toWireRoomChange } from './room-change.js';
 
 /** What to do to an earlier message, in a namespace with changes. */
 export interface Change {
   kind: ChangeKind;
-  /** The serial of the original message. */
+  /** The serial of the original message; 0 with `room`. */
   target: number;
   /** With `react` and `unreact`: up to 64 bytes, such as an emoji. */
   reaction?: string;
@@ -16,6 +18,8 @@ export interface Change {
   moderator?: boolean;
   /** In which the target was seen, since a restore or a forced recovery may reuse serials. */
   epoch?: string;
+  /** With `room`. `rooms.change` is the shorter way to send one. */
+  room?: RoomChange;
 }
 
 export interface Reaction {
@@ -63,7 +67,7 @@ export interface Unread {
   error?: SkeinError;
 }
 
-interface WireFolded extends WireMessage {
+export interface WireFolded extends WireMessage {
   version: number;
   edited?: number;
   edit_offset?: number;
@@ -87,7 +91,12 @@ export interface WireUnread {
 const TEXT_LENGTH_MAX = 64;
 
 /** A checked copy. A misspelt option is refused, because it might be a condition. */
-export function copyChange({ kind, target, reaction, expectedVersion, moderator, epoch, ...rest }: Change): Change {
+export function copyChange(change: Change): Change {
+  if (change.kind === 'room') {
+    checkRoomChange(change.room);
+    return { kind: 'room', target: 0, room: copyData(change.room) as RoomChange };
+  }
+  const { kind, target, reaction, expectedVersion, moderator, epoch, ...rest } = change;
   const unknown = Object.keys(rest);
   check(unknown.length === 0, 'option', unknown[0], 'only kind, target, reaction, expectedVersion, moderator, epoch');
   check(Number.isSafeInteger(target) && target > 0, 'target', target, 'the serial of a message');
@@ -100,12 +109,17 @@ export function copyChange({ kind, target, reaction, expectedVersion, moderator,
   return { kind, target, reaction, expectedVersion, moderator, epoch };
 }
 
-export function toWireChange({ expectedVersion, ...rest }: Change): object {
-  return { ...rest, expected_version: expectedVersion };
+export function toWireChange({ expectedVersion, room, ...rest }: Change): object {
+  return { ...rest, expected_version: expectedVersion, ...(room && { room: toWireRoomChange(room) }) };
 }
 
 export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
-  const messages = (wire.publications ?? []).map((message) => ({
+  const messages = (wire.publications ?? []).map(toFoldedMessage<T>);
+  return { messages, position: toPosition(wire), before: wire.before, read: wire.read ?? 0 };
+}
+
+export function toFoldedMessage<T>(message: WireFolded): FoldedMessage<T> {
+  return {
     ...toMessage<T>(message),
     appends: (message.appends ?? []).map(({ data }) => data as T),
     version: message.version,
@@ -114,8 +128,7 @@ export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
     ...(message.edit_offset !== undefined && { editSerial: message.edit_offset }),
     ...(message.expires_in_ms !== undefined && { expiresInMs: message.expires_in_ms }),
     reactions: (message.reactions ?? []).map(({ reaction, count, own = false }) => ({ reaction, count, own })),
-  }));
-  return { messages, position: toPosition(wire), before: wire.before, read: wire.read ?? 0 };
+  };
 }
 
 export function toUnread({ counts }: WireUnread): Unread[] {

@@ -11,6 +11,9 @@ import {
 } from './messages.js';
 import { Outbox, type OutboxOptions, type PendingMessage } from './outbox.js';
 import { Room, type RoomOptions } from './room.js';
+import { RoomList, type RoomListOptions } from './room-list.js';
+import { RoomWatch } from './room-watch.js';
+import { Rooms } from './rooms.js';
 import { Router, type RouterOptions } from './router.js';
 import { type SubscribeOptions, type Subscription, toMember } from './subscription.js';
 
@@ -42,10 +45,21 @@ export interface HistoryOptions {
 
 /** A client of a Skein cluster. It connects at once, and stays connected until it is closed. */
 export class Skein {
+  /** Changes go through the outbox, in order with this client's messages to the room. */
+  readonly rooms: Rooms<Receipt> = new Rooms({
+    read: (method, request) => {
+      const [channels, copy] = [request.channel === undefined ? [] : [request.channel], copyData(request)];
+      return this.#read(channels, (connection) => connection.call(`skein.${method}`, copy));
+    },
+    change: (channel, change) => this.change(channel, change),
+  });
+
   #status: Status = { state: 'connecting' };
   readonly #router: Router;
   readonly #outbox: Outbox;
   readonly #feeds = new Map<string, Feed>();
+  readonly #watches = new Map<string, RoomWatch>();
+  readonly #statusListeners = new Set<(status: Status) => void>();
   readonly #reads = new Semaphore(READS_MAX);
   /** Several large pages at once exceed what a gateway queues for a slow link, and would do so again. */
   readonly #retriedReads = new Semaphore(1);
@@ -65,6 +79,12 @@ export class Skein {
 
   get status(): Status {
     return this.#status;
+  }
+
+  /** Like the option `onStatus`, for any number of listeners. Returns a function that ends the listening. */
+  watchStatus(listener: (status: Status) => void): () => void {
+    this.#statusListeners.add(listener);
+    return () => void this.#statusListeners.delete(listener);
   }
 
   /**
@@ -90,6 +110,16 @@ export class Skein {
       page: (page) => this.foldedHistory(channel, page),
       outline: (page) => this.#page('skein.folded_history', channel, page, { outline: true }),
     });
+  }
+
+  /** Lists the user's rooms in a namespace with participants, and keeps the list up to date. */
+  watchRooms<T = unknown, D = unknown>(namespace: string, options: RoomListOptions<T, D> = {}): RoomList<T, D> {
+    this.#checkOpen();
+    checkChannel(namespace, 'namespace');
+    const watch = this.#watches.get(namespace) ?? new RoomWatch(namespace, this.rooms);
+    this.#watches.set(namespace, watch);
+    watch.attach(this.#router.connection);
+    return new RoomList(this, watch, options);
   }
 
   /** Tells the present subscribers, for example that the user is typing. Resolves to false if it may be lost. */
@@ -145,7 +175,7 @@ export class Skein {
 
   /** The user's unread counts, in the order of the channels. They include this client's own read markers. */
   async unread(channels: readonly string[], { consistent = false } = {}): Promise<Unread[]> {
-    channels.forEach(checkChannel);
+    channels.forEach((channel) => checkChannel(channel));
     if (channels.length > UNREAD_CHANNELS_MAX || sizeOf(channels) > DATA_BYTES_MAX) {
       const halves = [channels.slice(0, channels.length >> 1), channels.slice(channels.length >> 1)];
       return (await Promise.all(halves.map((half) => this.unread(half, { consistent })))).flat();
@@ -222,7 +252,7 @@ export class Skein {
   }
 
   async #read<T>(channels: readonly string[], read: (connection: Connection) => Promise<T>): Promise<T> {
-    channels.forEach(checkChannel);
+    channels.forEach((channel) => checkChannel(channel));
     const deadlineMs = Date.now() + REQUEST_TIMEOUT_MS;
     for (let failures = 0; ; failures++) {
       const connection = await this.#awaitConnection(channels, deadlineMs);
@@ -249,9 +279,10 @@ export class Skein {
   #changed(error?: SkeinError): void {
     const { connection, region } = this.#router;
     this.#feeds.forEach((feed) => feed.attach(connection));
+    this.#watches.forEach((watch) => watch.attach(connection));
     this.#outbox.resumeAll();
     this.#status = connection ? { state: 'connected', region } : { state: 'connecting', error };
-    notify(this.options.onStatus, this.#status);
+    this.#reportStatus();
   }
 
   #end(error: SkeinError): void {
@@ -260,7 +291,12 @@ export class Skein {
       this.#outbox.close(error);
       this.#router.close();
       this.#feeds.forEach((feed) => feed.end(error));
-      notify(this.options.onStatus, this.#status);
+      this.#watches.forEach((watch) => watch.end(error));
+      this.#reportStatus();
     }
+  }
+
+  #reportStatus(): void {
+    [this.options.onStatus, ...this.#statusListeners].forEach((listener) => notify(listener, this.#status));
   }
 }

@@ -18,6 +18,10 @@ export const ErrorCode = {
   versionConflict: 194,
   tooManyChanges: 195,
   slowMode: 196,
+  /** Also ends the subscriptions and rooms of a user who leaves or is removed. */
+  notParticipant: 197,
+  muted: 198,
+  roomConflict: 199,
   /** Also when the user has changed. */
   invalidToken: 3500,
 } as const;

@@ -16,6 +16,8 @@ const SKIPPED_MAX = 16;
 const RESUBSCRIBE_MS_MAX = 5_000;
 /** A token can expire so much before its `ttl` is over: earlier gateways round that up, and it takes time to arrive. */
 const EXPIRY_MARGIN_MS = 2_000;
+/** The unsubscribe code for a user who has left the room or was removed. */
+const REMOVED = 2197;
 
 /**
  * The one subscription that a gateway allows for a channel, shared by the client's subscribers. It outlives
@@ -351,7 +353,8 @@ export class Feed {
   #unsubscribed({ code, reason }: UnsubscribedContext, kept: boolean): void {
     const isAboutToken = code === ErrorCode.permissionDenied || code === ErrorCode.expired;
     const owner = this.#tokenOwner;
-    const error = new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : code, reason);
+    const known = code === REMOVED ? ErrorCode.notParticipant : code;
+    const error = new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : known, reason);
     if (isAboutToken && owner?.tokens?.refused(kept && !owner.hasFreshToken)) {
       if (!this.#suspend(owner)) {
         this.#stop();

@@ -5,4 +5,11 @@ export { ErrorCode, SkeinError } from './errors.js';
 export type { Author, ChangeKind, Message, Page, Position, Receipt } from './messages.js';
 export type { PendingMessage } from './outbox.js';
 export type { EditOptions, Room, RoomOptions } from './room.js';
+export type { RoomAction, RoomChange, RoomRole } from './room-change.js';
+export type { RoomEvent, RoomEvents } from './room-events.js';
+export type { RoomList, RoomListOptions, RoomListSnapshot } from './room-list.js';
+export type {
+  ListedRoom, Participant, ParticipantPage, ReactionPage, RoomDetails, RoomPage,
+} from './room-pages.js';
+export type { ListOptions, PageOptions, ParticipantOptions, Rooms } from './rooms.js';
 export type { SubscribeOptions, Subscription } from './subscription.js';

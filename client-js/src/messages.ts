@@ -1,4 +1,5 @@
 import { check } from './errors.js';
+import { type RoomChange, toRoomChange, type WireRoomChange } from './room-change.js';
 
 /** A place in a channel: everything up to and including the serial. */
 export interface Position {
@@ -18,7 +19,7 @@ export interface Author {
   channelInfo?: unknown;
 }
 
-export type ChangeKind = 'edit' | 'append' | 'delete' | 'react' | 'unreact' | 'read';
+export type ChangeKind = 'edit' | 'append' | 'delete' | 'react' | 'unreact' | 'read' | 'room';
 
 export interface Message<T = unknown> {
   /** 0 for an ephemeral message. */
@@ -30,8 +31,8 @@ export interface Message<T = unknown> {
   base64?: string;
   /** Absent if a backend published it without naming a user. */
   author?: Author;
-  /** Set if it changes an earlier message. Only an edit or an append has meaningful `data`. */
-  change?: { kind: ChangeKind; target: number; reaction?: string };
+  /** Set if it changes an earlier message or the room. Only an edit or an append has meaningful `data`. */
+  change?: { kind: ChangeKind; target: number; reaction?: string; room?: RoomChange };
   key?: string;
   tags: Record<string, string>;
 }
@@ -81,9 +82,9 @@ export interface WirePage extends WirePosition {
 export const DATA_BYTES_MAX = 60 * 1024;
 const CHANNEL_LENGTH_MAX = 255;
 
-export function checkChannel(channel: string): void {
+export function checkChannel(channel: string, field = 'channel'): void {
   const valid = typeof channel === 'string' && channel !== '' && channel.length <= CHANNEL_LENGTH_MAX;
-  check(valid, 'channel', channel === '' ? 'empty' : channel, `a name of 1 to ${CHANNEL_LENGTH_MAX} characters`);
+  check(valid, field, channel === '' ? 'empty' : channel, `a name of 1 to ${CHANNEL_LENGTH_MAX} characters`);
 }
 
 /** The bytes of its JSON in UTF-8. Jest's jsdom and older versions of React Native have no `TextEncoder`. */
@@ -118,7 +119,8 @@ export function toReceipt(wire: WireReceipt): Receipt {
 export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {} }: WireMessage): Message<T> {
   const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...rest } = tags;
   const { 'skein-edge-moderator': forAll, ...own } = rest;
-  const moderator = forAll ? { moderator: true } : {};
+  const room = kind === 'room' && { room: toRoomChange(data as WireRoomChange) };
+  const more = { ...(forAll && { moderator: true }), ...room };
   return {
     serial: offset ?? 0,
     ephemeral: !offset,
@@ -127,7 +129,7 @@ export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {}
     base64: b64data,
     author: info && { user: info.user, client: info.client, info: info.conn_info, channelInfo: info.chan_info },
     key,
-    change: kind ? { kind: kind as ChangeKind, target: Number(target), reaction, ...moderator } : undefined,
+    change: kind ? { kind: kind as ChangeKind, target: Number(target ?? 0), reaction, ...more } : undefined,
     tags: own,
   };
 }

@@ -2,7 +2,8 @@ import type { Change } from './changes.js';
 import { check, ErrorCode, SkeinError } from './errors.js';
 import { type Identity, UserBinding } from './identity.js';
 import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
-import type { Receipt } from './messages.js';
+import { copyData, type Receipt } from './messages.js';
+import type { RoomChange } from './room-change.js';
 
 const PENDING_MAX = 10_000;
 /** Idle lanes are kept because each new producer costs its shard some rows. */
@@ -104,7 +105,7 @@ export class Outbox implements LaneOwner {
     return this.#entries().map(({ message: { channel, data, change }, receipt }) => ({
       channel,
       data: data === undefined ? data : JSON.parse(JSON.stringify(data)) as unknown,
-      change: change && { ...change },
+      change: change && { ...change, ...(change.room && { room: copyData(change.room) as RoomChange }) },
       receipt: receipt.promise,
     }));
   }

@@ -3,6 +3,7 @@ import type { Change, FoldedMessage } from './changes.js';
 import type { Skein } from './client.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import type { Message, Position, Receipt } from './messages.js';
+import { RoomEventFilter, type RoomEvents } from './room-events.js';
 import { RoomLoader, type RoomReads } from './room-loader.js';
 import type { SubscribeOptions, Subscription } from './subscription.js';
 import type { Summary, SummaryOptions } from './summary.js';
@@ -40,6 +41,11 @@ export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onErro
   behindMax?: number;
   /** Gets the number of clients that have this room open with this option. Needs the permission `presence`. */
   onViewers?: (count: number) => void;
+  /**
+   * Gets the changes of the room and its participants. If the user is removed or leaves, the room closes instead, and
+   * `onError` gets `ErrorCode.notParticipant`.
+   */
+  onRoomChange?: (update: RoomEvents) => void;
 }
 
 export type EditOptions = Pick<Change, 'expectedVersion' | 'moderator'>;
@@ -57,6 +63,7 @@ export class Room<T = unknown> {
   #expiryAtMs = Infinity;
   readonly #expiry = new Timer();
   readonly #loader: RoomLoader<T>;
+  readonly #events: RoomEventFilter;
   readonly #closing = new Deferred<never>();
   readonly #abort = () => this.close();
 
@@ -67,6 +74,7 @@ export class Room<T = unknown> {
     reads: RoomReads<T>,
   ) {
     this.#loader = new RoomLoader(reads, options);
+    this.#events = new RoomEventFilter(options.onRoomChange);
   }
 
   /** See {@link Skein.openRoom}. */
@@ -170,23 +178,35 @@ export class Room<T = unknown> {
     if (this.#closed) {
       throw closedError();
     }
-    const { token, onError, onJoin, onLeave, onMessage, onViewers } = this.options;
+    const { token, onJoin, onLeave, onMessage, onViewers } = this.options;
     const { everyChange = Boolean(onMessage ?? onJoin ?? onLeave) } = this.options;
     const { behindMax = everyChange || !this.options.messagesMax ? 0 : BEHIND_MAX_DEFAULT } = this.options;
     const options: SummaryOptions<T> = {
-      after, token, onError, onJoin, onLeave,
+      after, token, onJoin, onLeave,
       summaries: { every_change: everyChange, behind_max: behindMax, count_viewers: onViewers !== undefined },
       onMessage: (message) => this.#received(message),
       onSummary: (summary) => this.#summarised(summary),
-      onReset: () => void this.#reload(),
+      onReset: (position) => void this.#reload(position),
+      onError: (error) => this.#ended(error),
     };
+    this.#events.startAfter(after?.serial ?? 0);
     return (this.#subscription = this.skein.subscribe(this.channel, options));
   }
 
-  async #reload(): Promise<void> {
+  #ended(error: SkeinError): void {
+    if (error.code === ErrorCode.notParticipant) {
+      this.#closing.reject(error);
+      this.close();
+    }
+    notify(this.options.onError, error);
+  }
+
+  async #reload({ serial }: Position): Promise<void> {
     this.#resets++;
+    this.#events.startAfter(serial);
+    this.#events.summarised({ outdated: true });
     const error = await this.#retry(() => this.#loader.loadNewest(true));
-    if (error) {
+    if (error && !this.#closed) {
       this.close();
       notify(error.code === ErrorCode.closed ? undefined : this.options.onError, error);
     }
@@ -229,11 +249,13 @@ export class Room<T = unknown> {
     if (!message.ephemeral) {
       this.#update((transcript) => transcript.apply(message));
     }
+    this.#events.received(message);
     notify(this.options.onMessage, message);
   }
 
   #summarised(summary: Summary): void {
     this.#update((transcript) => transcript.applySummary(summary));
+    this.#events.summarised(summary);
     if (summary.viewers) {
       notify(this.options.onViewers, summary.viewers);
     }

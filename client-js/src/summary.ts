@@ -1,5 +1,6 @@
 // Summaries and outlines in the gateway's JSON, which leaves out zero and empty fields.
 import type { WirePosition } from './messages.js';
+import type { WireRoomChange } from './room-change.js';
 import type { SubscribeOptions } from './subscription.js';
 
 /** A folded message without what its author wrote. */
@@ -19,7 +20,7 @@ export interface OutlinePage extends WirePosition {
   read?: number;
 }
 
-/** A reaction or read marker of the user. */
+/** A reaction or read marker of the user, or a room change that concerns them. */
 export interface OwnChange {
   offset: number;
   kind: string;
@@ -38,6 +39,8 @@ export interface Summary {
   totals_offset?: number;
   expiries?: Outline[];
   own?: OwnChange[];
+  room_events?: { offset: number; author?: string; room?: WireRoomChange }[];
+  more_room_events?: boolean;
   viewers?: number;
 }
 

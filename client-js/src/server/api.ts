@@ -5,6 +5,7 @@ import {
 } from '../changes.js';
 import { check, ErrorCode, SkeinError, toError } from '../errors.js';
 import { type Page, type Position, toPage, toPosition, type WirePage, type WirePosition } from '../messages.js';
+import { ApiRooms } from './rooms.js';
 
 /** A gateway gives up on a publish after 4.5 s. */
 const ATTEMPT_TIMEOUT_MS = 6_000;
@@ -46,6 +47,7 @@ type WireErasure = Partial<UserErasure & { wait_ms: number; shards_done: number;
 
 /** The gateway's HTTP API, for backends. */
 export class SkeinApi {
+  readonly rooms: ApiRooms = new ApiRooms(this, (method, request) => this.#retried(method, request));
   readonly #urls: string[];
   readonly #headers: Record<string, string>;
   readonly #timeoutMs: number;

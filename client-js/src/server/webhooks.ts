@@ -1,6 +1,7 @@
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
 import { check, ErrorCode, SkeinError } from '../errors.js';
 import type { ChangeKind } from '../messages.js';
+import { type RoomChange, toRoomChange } from '../room-change.js';
 
 interface WebhookItem {
   /** The same on every attempt. Deduplicate by it. */
@@ -17,7 +18,7 @@ export interface WebhookMessage extends WebhookItem {
   text: string | null;
   base64?: string;
   key?: string;
-  change?: { kind: ChangeKind; target: number; reaction: string | null; moderator: boolean };
+  change?: { kind: ChangeKind; target: number; reaction: string | null; moderator: boolean; room?: RoomChange };
   headers: Record<string, string | null>;
   author?: { user: string; client: string; info: string | null; channelInfo: string | null };
 }
@@ -47,7 +48,13 @@ export function verifyWebhook(
   const text = typeof body === 'string' ? body : new TextDecoder().decode(body);
   try {
     const signed = Object.fromEntries(SIGNED_HEADERS.map((name) => [name, value(name)]));
-    return (new Webhook(secret.trim()).verify(text, signed) as { data: WebhookBatch }).data;
+    const batch = (new Webhook(secret.trim()).verify(text, signed) as { data: WebhookBatch }).data;
+    for (const item of batch.messages) {
+      if (item.type === 'message' && item.change?.room) {
+        item.change.room = toRoomChange(item.change.room);
+      }
+    }
+    return batch;
   } catch (failure) {
     throw failure instanceof WebhookVerificationError
       ? new SkeinError(ErrorCode.unauthorized, `webhook: ${failure.message}`)

@@ -31,3 +31,9 @@ export async function eventually(condition) {
     assert.ok(Date.now() < end, String(condition));
   }
 }
+
+/** Connects a user for the namespace `teams`, which has participants. */
+export function inTeams(t, user, options = {}) {
+  const token = () => signer.connectionToken({ user, allow: { 'teams:*': allow['default:*'] } });
+  return connect(t, user, { token, ...options });
+}

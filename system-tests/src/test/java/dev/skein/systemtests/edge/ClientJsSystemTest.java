@@ -58,6 +58,7 @@ class ClientJsSystemTest {
             "client-js.test.mjs",
             "client-js-pages.test.mjs",
             "client-js-rooms.test.mjs",
+            "client-js-participants.test.mjs",
             "client-js-links.test.mjs");
 
     private static EdgeCluster cluster;
@@ -94,6 +95,13 @@ class ClientJsSystemTest {
         grpc = cluster.grpc("ap");
         grpc.admin()
                 .createNamespace(NamespaceSpec.named("rooms").withShards(1).withChanges())
+                .join();
+        grpc.admin()
+                .createNamespace(NamespaceSpec.builder("teams")
+                        .shards(2)
+                        .changes(true)
+                        .rooms(RoomOptions.none().withParticipants(true))
+                        .build())
                 .join();
         RoomOptions limits =
                 Preset.LIVE.rooms().withSlowMode(Duration.ofHours(1)).withMarkerInterval(Duration.ofMillis(500));
@@ -157,6 +165,11 @@ class ClientJsSystemTest {
     @Test
     void anOpenRoomEqualsTheFoldedHistory() throws Exception {
         runInNodeJs("client-js-rooms.test.mjs");
+    }
+
+    @Test
+    void roomsAndRoomListsFollowTheirParticipants() throws Exception {
+        runInNodeJs("client-js-participants.test.mjs");
     }
 
     @Test

@@ -1,0 +1,142 @@
+// What the reads of rooms return, and the gateway's JSON for it, which leaves out zero and empty fields.
+import { type FoldedMessage, toFoldedMessage, type WireFolded } from './changes.js';
+import { type Position, toPosition, type WirePosition } from './messages.js';
+import type { RoomRole } from './room-change.js';
+
+export interface Participant {
+  user: string;
+  /** Absent for a banned user. */
+  role?: RoomRole;
+  /** The serial at which they became a participant. */
+  joined: number;
+  /** Absent unless they were muted when this was read. */
+  mutedUntil?: Date;
+  /** Their read marker; 0 if there is none. */
+  read: number;
+}
+
+/** A room as one user sees it. `D` is the type of its description. */
+export interface RoomDetails<D = unknown> {
+  channel: string;
+  /** Any user may join. */
+  open: boolean;
+  /** Users who join see only what follows. */
+  hideHistory: boolean;
+  /** A conversation of two users. */
+  direct: boolean;
+  /** In a direct conversation: the other user, unless they have left. */
+  directWith?: string;
+  /** Users can write it, so do not rely on its shape unless a publish hook checks that. */
+  description?: D;
+  /** How many there are. */
+  participants: number;
+  /** Absent if the user is not a participant. */
+  own?: Participant;
+  /** The end of the room when it was read. */
+  position: Position;
+}
+
+/** A room in a user's list. */
+export interface ListedRoom<T = unknown, D = unknown> extends RoomDetails<D> {
+  /** When its last message was published or the user joined, whichever is later. */
+  activity: Date;
+  /** Without reactions. */
+  lastMessage?: FoldedMessage<T>;
+  /** That message has more than 4 KiB or 64 appends, so its content is left out. */
+  lastMessageOmitted: boolean;
+  /** Other users' messages after the read marker. */
+  unread: number;
+  /** Counting stopped at 100. */
+  moreUnread: boolean;
+  /** Set by `mark_unread`, until the user's next read marker. */
+  markedUnread: boolean;
+}
+
+export interface RoomPage<T = unknown, D = unknown> {
+  /** Latest activity first. */
+  rooms: ListedRoom<T, D>[];
+  /** Pass it as `after` for the next page; absent on the last. */
+  next?: string;
+  /** A shard was unavailable, so rooms may be missing. */
+  partial: boolean;
+}
+
+export interface ParticipantPage {
+  /** By name. With `seen` or `banned`, a page may be empty and still have `next`. */
+  participants: Participant[];
+  next?: string;
+  /** The end of the room when it was read. */
+  position: Position;
+}
+
+export interface ReactionPage {
+  /** Oldest reaction first. A page may be empty and still have `next`. */
+  users: string[];
+  next?: number;
+}
+
+interface WireParticipant extends Pick<Participant, 'user' | 'role'> {
+  joined_offset?: number;
+  muted_until?: number;
+  read?: number;
+}
+
+export interface WireRoom extends WirePosition {
+  room: Partial<Pick<RoomDetails, 'open' | 'direct' | 'description' | 'participants'>>
+    & { channel: string; hide_history?: boolean; direct_with?: string; own?: WireParticipant };
+}
+
+interface WireListedRoom extends WireRoom {
+  activity?: number;
+  last_message?: WireFolded;
+  last_message_omitted?: boolean;
+  unread?: number;
+  more_unread?: boolean;
+  marked_unread?: boolean;
+}
+
+export interface WireRoomPage {
+  rooms?: WireListedRoom[];
+  next?: string;
+  partial?: boolean;
+}
+
+export interface WireParticipantPage extends WirePosition {
+  participants?: WireParticipant[];
+  next?: string;
+}
+
+export function toRoomDetails<D>(wire: WireRoom): RoomDetails<D> {
+  const { channel, open = false, hide_history: hideHistory = false, direct = false, participants = 0 } = wire.room;
+  const { direct_with: directWith, description, own } = wire.room;
+  return {
+    channel, open, hideHistory, direct, directWith, participants,
+    description: description as D,
+    own: own && toParticipant(own),
+    position: toPosition(wire),
+  };
+}
+
+export function toRoomPage<T, D>({ rooms = [], next, partial = false }: WireRoomPage): RoomPage<T, D> {
+  return { rooms: rooms.map(toListedRoom<T, D>), next, partial };
+}
+
+export function toParticipantPage({ participants = [], next, ...end }: WireParticipantPage): ParticipantPage {
+  return { participants: participants.map(toParticipant), next, position: toPosition(end) };
+}
+
+function toListedRoom<T, D>(wire: WireListedRoom): ListedRoom<T, D> {
+  return {
+    ...toRoomDetails<D>(wire),
+    activity: new Date(wire.activity ?? 0),
+    lastMessage: wire.last_message && toFoldedMessage<T>(wire.last_message),
+    lastMessageOmitted: wire.last_message_omitted ?? false,
+    unread: wire.unread ?? 0,
+    moreUnread: wire.more_unread ?? false,
+    markedUnread: wire.marked_unread ?? false,
+  };
+}
+
+function toParticipant({ user, role, joined_offset = 0, muted_until, read = 0 }: WireParticipant): Participant {
+  return { user, role, joined: joined_offset, mutedUntil: muted_until ? new Date(muted_until) : undefined, read };
+}

@@ -1,0 +1,164 @@
+import { backoffMs, Semaphore, Timer } from './async.js';
+import type { Connection } from './connection.js';
+import { type SkeinError, toError } from './errors.js';
+import { toRoomPage, type WireRoomPage } from './room-pages.js';
+import { type KnownRooms, RoomTable } from './room-table.js';
+import type { Rooms } from './rooms.js';
+
+export const PAGE_ROOMS_MAX = 100;
+const RETRY_MS_MAX = 5_000;
+
+interface Push extends WireRoomPage {
+  skein_rooms?: string;
+  id?: number;
+  reset?: boolean;
+  removed?: string[];
+  error?: object;
+}
+
+export interface WatchListener {
+  /** How many rooms it wants. */
+  size(): number;
+  /** Called only when the rooms are enough for it, or are all. */
+  show(known: KnownRooms): void;
+  end(error: SkeinError): void;
+}
+
+/**
+ * The one watch that a gateway allows for a namespace, shared by the client's lists. It starts again on each new
+ * connection, and reads as many pages as the longest list needs.
+ */
+export class RoomWatch {
+  readonly #listeners = new Set<WatchListener>();
+  /** Over HTTP, a command can overtake the one before it. */
+  readonly #commands = new Semaphore(1);
+  readonly #retry = new Timer();
+  #connection?: Connection;
+  /** Of the last command. Pushes with another are outdated. */
+  #id = 0;
+  #failures = 0;
+  #table?: RoomTable;
+  readonly #onMessage = ({ data }: { data: unknown }) => this.#pushed(Object(data) as Push);
+
+  constructor(
+    private readonly namespace: string,
+    private readonly rooms: Rooms,
+  ) {}
+
+  add(listener: WatchListener): void {
+    this.#listeners.add(listener);
+    if (this.#listeners.size === 1) {
+      this.#restart();
+    } else {
+      queueMicrotask(() => this.refresh());
+    }
+  }
+
+  remove(listener: WatchListener): void {
+    if (this.#listeners.delete(listener) && this.#listeners.size === 0) {
+      this.#restart();
+    }
+  }
+
+  attach(connection: Connection | undefined): void {
+    if (connection !== this.#connection) {
+      this.#connection?.sdk.off('message', this.#onMessage);
+      this.#connection = connection;
+      connection?.sdk.on('message', this.#onMessage);
+      if (this.#listeners.size > 0) {
+        this.#restart();
+      }
+    }
+  }
+
+  end(error: SkeinError): void {
+    [...this.#listeners].forEach((listener) => listener.end(error));
+  }
+
+  /** Shows the rooms to each list that they fill. The others keep what they show until the next pages are there. */
+  refresh(): void {
+    const table = this.#table;
+    if (table) {
+      const { known } = table;
+      const fills = (size: number) => !known.hasMore || known.rooms.length >= size;
+      this.#listeners.forEach((listener) => fills(listener.size()) && listener.show(known));
+      if (!fills(this.#size)) {
+        void this.#loadPage(table, this.#size - known.rooms.length);
+      } else if (!known.partial) {
+        this.#failures = 0;
+      }
+    }
+  }
+
+  get #size(): number {
+    return Math.max(0, ...[...this.#listeners].map((listener) => listener.size()));
+  }
+
+  /** Replaces the gateway's watch, or ends it if there is no list. */
+  #restart(): void {
+    const [id, connection] = [++this.#id, this.#connection];
+    const limit = Math.min(this.#size, PAGE_ROOMS_MAX);
+    const request = { namespace: this.namespace, id, limit, stop: limit === 0 };
+    this.#table = undefined;
+    this.#retry.clear();
+    this.#commands
+      .run(async () => id === this.#id && connection?.call('skein.watch_rooms', request))
+      .catch((failure: unknown) => id === this.#id && this.#failed(toError(failure)));
+  }
+
+  #pushed(push: Push): void {
+    if (push.skein_rooms !== this.namespace || push.id !== this.#id) {
+      return;
+    }
+    if (push.error) {
+      this.#failed(toError(push.error));
+      return;
+    }
+    const page = toRoomPage(push);
+    if (push.reset) {
+      this.#table = new RoomTable();
+      this.#table.addPage(page);
+    }
+    this.#table?.update(page, push.removed);
+    this.refresh();
+  }
+
+  async #loadPage(table: RoomTable, wanted: number): Promise<void> {
+    if (table.loading) {
+      return;
+    }
+    table.loading = true;
+    const options = { after: table.next, limit: Math.min(wanted, PAGE_ROOMS_MAX), consistent: true };
+    const page = await this.rooms.list(this.namespace, options).catch(toError);
+    if (table !== this.#table) {
+      return;
+    }
+    if (page instanceof Error) {
+      this.#failed(page);
+      return;
+    }
+    table.addPage(page);
+    table.loading = false;
+    if (page.partial && !table.lacksPage) {
+      // The watch reads other replicas, so it may never notice that the shard was away.
+      table.lacksPage = true;
+      this.#restartLater();
+    }
+    this.refresh();
+  }
+
+  #failed(error: SkeinError): void {
+    if (error.temporary) {
+      this.#restartLater();
+    } else {
+      this.end(error);
+    }
+  }
+
+  #restartLater(): void {
+    if (this.#connection && !this.#connection.error) {
+      this.#retry.set(backoffMs(this.#failures++, RETRY_MS_MAX), () => this.#restart());
+      this.#retry.unref();
+    }
+  }
+}

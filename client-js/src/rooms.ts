@@ -1,0 +1,78 @@
+import type { Change } from './changes.js';
+import type { Position } from './messages.js';
+import type { RoomChange } from './room-change.js';
+import {
+  type ParticipantPage, type ReactionPage, type RoomDetails, type RoomPage, toParticipantPage, toRoomDetails,
+  toRoomPage, type WireRoom,
+} from './room-pages.js';
+
+export interface PageOptions<After = string> {
+  /** The `next` of the previous page. */
+  after?: After;
+  /** Participants and reactions: 1 to 300; 100. Rooms: 1 to 100; 30. */
+  limit?: number;
+}
+
+export interface ParticipantOptions extends PageOptions {
+  /** Only those whose read marker has reached this serial. */
+  seen?: number;
+  /** Lists the banned users instead. Only for moderators, owners and backends. */
+  banned?: boolean;
+}
+
+export interface ListOptions extends PageOptions {
+  /** Asks each shard's leader. Otherwise the nearest replicas respond, and may lack the latest changes. */
+  consistent?: boolean;
+}
+
+/** How a client or a backend reaches the gateway. */
+export interface RoomCalls<R> {
+  /** The user in whose name a backend reads. */
+  user?: string;
+  read<T>(method: string, request: { channel?: string; [field: string]: unknown }): Promise<T>;
+  change(channel: string, change: Change): Promise<R>;
+}
+
+/** The rooms of namespaces with participants. `R` is the result of a change. */
+export class Rooms<R extends Position = Position> {
+  constructor(private readonly calls: RoomCalls<R>) {}
+
+  /** Publishes a room change exactly once. One that would change nothing succeeds, and is not stored. */
+  change(channel: string, change: RoomChange): Promise<R> {
+    return this.calls.change(channel, { kind: 'room', target: 0, room: change });
+  }
+
+  /** Opens the user's conversation with another, and resolves to its channel. Both always get the same one. */
+  async openDirect(namespace: string, otherUser: string): Promise<string> {
+    const request = { namespace, direct_with: otherUser, user: this.calls.user };
+    const { channel } = (await this.calls.read<WireRoom>('room', request)).room;
+    await this.change(channel, { action: 'open_direct', user: otherUser });
+    return channel;
+  }
+
+  /** Rejects with `notParticipant` if the room does not exist, or is private and the user is not in it. */
+  async describe<D = unknown>(channel: string): Promise<RoomDetails<D>> {
+    return toRoomDetails(await this.calls.read('room', { channel, user: this.calls.user }));
+  }
+
+  async participants(channel: string, options: ParticipantOptions = {}): Promise<ParticipantPage> {
+    return toParticipantPage(await this.calls.read('participants', { ...options, channel }));
+  }
+
+  /** Who has added a reaction to a message. It works in any namespace with changes. */
+  async reactions(
+    channel: string,
+    target: number,
+    reaction: string,
+    options: PageOptions<number> = {},
+  ): Promise<ReactionPage> {
+    const request = { ...options, channel, target, reaction };
+    const { users = [], next } = await this.calls.read<Partial<ReactionPage>>('reactions', request);
+    return { users, next };
+  }
+
+  /** A page of the user's rooms, by latest activity. */
+  async list<T = unknown, D = unknown>(namespace: string, options: ListOptions = {}): Promise<RoomPage<T, D>> {
+    return toRoomPage(await this.calls.read('rooms', { ...options, namespace, user: this.calls.user }));
+  }
+}

@@ -1,0 +1,27 @@
+import type { Position } from '../messages.js';
+import type { RoomChange } from '../room-change.js';
+import { type RoomCalls, Rooms } from '../rooms.js';
+import type { PublishOptions, SkeinApi } from './api.js';
+
+type Read = RoomCalls<Position>['read'];
+
+/** The same calls for a backend, which may do everything that its key permits. */
+export class ApiRooms extends Rooms {
+  constructor(
+    private readonly api: SkeinApi,
+    private readonly read: Read,
+    private readonly user?: string,
+  ) {
+    super({ user, read, change: (channel, change) => api.change(channel, change, { user }) });
+  }
+
+  /** Makes a user the author of changes, and reads their view and list. The backend keeps its own rights. */
+  forUser(user: string): ApiRooms {
+    return new ApiRooms(this.api, this.read, user);
+  }
+
+  /** With the `id` of an earlier call, it does not undo what has happened since. */
+  override change(channel: string, change: RoomChange, { id }: Pick<PublishOptions, 'id'> = {}): Promise<Position> {
+    return this.api.change(channel, { kind: 'room', target: 0, room: change }, { id, user: this.user });
+  }
+}
