@@ -55,7 +55,9 @@ class Surface {
       } else {
         this.facts.add(`${path} ${verb} ${exported ?? (part.aliasSymbol ?? part.symbol)?.name ?? 'a tuple'}`);
         part.target?.typeParameters?.forEach((_, i) => this.#type(`${path}.<${i}>`, part.typeArguments[i], verb));
-        if (isOwn && !this.#visited.has(`${exported} ${verb}`)) {
+        // A program cannot implement a class with private fields. It can only pass on what the package gave it.
+        const isPassedOn = verb === 'accepts' && part.getProperties().some(({ name }) => name.startsWith('#'));
+        if (isOwn && !isPassedOn && !this.#visited.has(`${exported} ${verb}`)) {
           this.#visited.add(`${exported} ${verb}`);
           this.#members(exported, part.target ?? part, verb);
         }

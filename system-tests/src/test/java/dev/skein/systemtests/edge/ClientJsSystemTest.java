@@ -59,6 +59,7 @@ class ClientJsSystemTest {
             "client-js-pages.test.mjs",
             "client-js-rooms.test.mjs",
             "client-js-participants.test.mjs",
+            "client-js-react.test.mjs",
             "client-js-links.test.mjs");
 
     private static EdgeCluster cluster;
@@ -170,6 +171,11 @@ class ClientJsSystemTest {
     @Test
     void roomsAndRoomListsFollowTheirParticipants() throws Exception {
         runInNodeJs("client-js-participants.test.mjs");
+    }
+
+    @Test
+    void theHooksWorkUnderStrictModeAndOnAServer() throws Exception {
+        runInNodeJs("client-js-react.test.mjs");
     }
 
     @Test

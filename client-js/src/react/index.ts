@@ -1,0 +1,5 @@
+'use client';
+
+export { useClient, useStatus } from './client.js';
+export { type RoomListState, useRoomList } from './room-list.js';
+export { type RoomState, useRoom } from './room.js';

@@ -1,0 +1,45 @@
+import { useCallback, useMemo, useReducer } from 'react';
+import type { FoldedMessage } from '../changes.js';
+import type { Skein } from '../client.js';
+import { type SkeinError, toError } from '../errors.js';
+import type { Room, RoomOptions } from '../room.js';
+import { type Open, useResource, useStable } from './resource.js';
+
+export interface RoomState<T = unknown> {
+  /** For sending and for `loadOlder`. Absent while it is opening, and after an error. */
+  room?: Room<T>;
+  messages: readonly FoldedMessage<T>[];
+  read: number;
+  hasOlder: boolean;
+  loading: boolean;
+  /** Why it did not open, or has ended. After the user's removal, its code is `notParticipant`. */
+  error?: SkeinError;
+  /** Opens it again, as after the user has joined. */
+  reopen: () => void;
+}
+
+type Loaded<T> = Omit<RoomState<T>, 'reopen'>;
+
+const OPENING = { messages: [], read: 0, hasOlder: false, loading: true };
+
+/** Keeps a room open while the component is mounted. It waits while the client or the channel is undefined. */
+export function useRoom<T = unknown>(
+  client: Skein | undefined,
+  channel: string | undefined,
+  options: Omit<RoomOptions<T>, 'signal' | 'onUpdate' | 'onError'>,
+): RoomState<T> {
+  const stable = useStable(options);
+  const [attempt, reopen] = useReducer((count: number) => count + 1, 0);
+  const open = useCallback<Open<Loaded<T>>>((report, signal) => {
+    const onUpdate = ({ messages, read, hasOlder }: Room<T>) => report({ messages, read, hasOlder });
+    const onError = (failure: unknown) => report({ room: undefined, loading: false, error: toError(failure) });
+    if (channel !== undefined) {
+      client?.openRoom(channel, { ...stable, signal, onUpdate, onError }).then((room) => {
+        onUpdate(room);
+        report({ room, loading: false });
+      }, onError);
+    }
+  }, [client, channel, stable, attempt]);
+  const state = useResource<Loaded<T>>(open, OPENING);
+  return useMemo(() => ({ ...state, reopen }), [state]);
+}

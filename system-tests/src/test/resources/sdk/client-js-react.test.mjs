@@ -1,0 +1,105 @@
+// The React hooks, in jsdom and in server rendering. Runs against the cluster of ClientJsSystemTest.
+import assert from 'node:assert/strict';
+import { createRequire } from 'node:module';
+import { test } from 'node:test';
+import { ErrorCode } from '@skein/client';
+import { useClient, useRoom, useRoomList, useStatus } from '@skein/client/react';
+import { JSDOM } from 'jsdom';
+import { createElement, StrictMode } from 'react';
+import { createRoot, hydrateRoot } from 'react-dom/client';
+import { renderToString } from 'react-dom/server';
+import { openLink } from './client-js-link.mjs';
+import { allow, api, deadGateway, eventually, inTeams, signer } from './client-js-setup.mjs';
+
+let reopen;
+
+/** Every render passes new objects and functions to the hooks. */
+function Chat({ own, user, channel, options }) {
+  const token = () => signer.connectionToken({ user, allow: { 'teams:*': allow['default:*'] } });
+  const created = useClient(options && { ...options, user, token });
+  const client = own ?? created;
+  const { state } = useStatus(client);
+  const { rooms } = useRoomList(client, 'teams');
+  const room = useRoom(client, channel, { user, onRoomChange: () => {} });
+  ({ reopen } = room);
+  const transcript = room.loading ? 'loading' : room.error?.code ?? room.messages.map(({ data }) => data);
+  return `${state}; ${rooms.map(({ unread }) => unread)}; ${transcript}`;
+}
+
+const chat = (props) => createElement(StrictMode, null, createElement(Chat, props));
+const sent = (link, text) => link.frames.join('\n').split('\n').filter((line) => line.includes(text)).length;
+
+function openPage(t) {
+  const { window } = new JSDOM('<main></main>', { url: 'http://localhost' });
+  const complaints = t.mock.method(console, 'error');
+  const main = window.document.querySelector('main');
+  globalThis.window = window;
+  t.after(() => assert.deepEqual(complaints.mock.calls.map((call) => call.arguments), []));
+  const shows = (text) => eventually(() => main.textContent === text).catch(() => assert.equal(main.textContent, text));
+  return { main, shows, storage: window.sessionStorage };
+}
+
+async function create(channel, user, text) {
+  await api.rooms.forUser(user).change(channel, { action: 'create' });
+  await api.publish(channel, text);
+}
+
+test('a server renders the loading state without connecting, and a browser continues from it', async (t) => {
+  const link = await openLink(t);
+  await create('teams:server', 'ida', 'hello');
+  const page = chat({ user: 'ida', channel: 'teams:server', options: link.options });
+
+  const html = renderToString(page);
+
+  assert.deepEqual([html, typeof window], ['connecting; ; loading', 'undefined']);
+  assert.equal(typeof createRequire(import.meta.url)('@skein/client/react').useRoom, 'function');
+  const { main, shows } = openPage(t);
+  main.innerHTML = html;
+  const root = hydrateRoot(main, page);
+  await shows('connected; 1; hello');
+  root.unmount();
+  await eventually(() => link.sessions.every(({ readyState, CLOSED }) => readyState === CLOSED));
+  assert.equal(sent(link, '"connect"'), 1);
+});
+
+test('under StrictMode, each subscription starts once and ends with its component', async (t) => {
+  const [link, { main, shows }] = [await openLink(t), openPage(t)];
+  await create('teams:first', 'jo', 'one');
+  await create('teams:second', 'jo', 'two');
+  const props = { own: inTeams(t, 'jo', link.options), user: 'jo' };
+  const root = createRoot(main);
+
+  root.render(chat({ ...props, channel: 'teams:first' }));
+  await shows('connected; 1,1; one');
+  await api.publish('teams:first', 'more');
+  await shows('connected; 2,1; one,more');
+  root.render(chat({ ...props, channel: 'teams:second' }));
+  await shows('connected; 2,1; two');
+  await api.rooms.change('teams:second', { action: 'remove', user: 'jo' });
+  await shows(`connected; 2; ${ErrorCode.notParticipant}`);
+  await api.rooms.change('teams:second', { action: 'add', user: 'jo' });
+  reopen();
+  await shows('connected; 0,2; two');
+  await props.own.publish('teams:second', 'back');
+  root.unmount();
+
+  await eventually(() => sent(link, '"stop":true') === 1 && sent(link, '"unsubscribe"') >= 2);
+  assert.deepEqual([sent(link, '"subscribe"'), sent(link, '"stop":false')], [3, 1]);
+});
+
+test('StrictMode keeps the stored outbox, and another user gets another client', async (t) => {
+  const [link, { main, shows, storage }] = [await openLink(t), openPage(t)];
+  await create('teams:stored', 'kim', 'old');
+  const unloaded = inTeams(t, 'kim', { gateways: deadGateway, outbox: { storage, user: 'kim' } });
+  unloaded.publish('teams:stored', 'unsent').catch(() => {});
+  const as = (user) => chat({ user, channel: 'teams:stored', options: { ...link.options, outbox: { storage, user } } });
+  const root = createRoot(main);
+  t.after(() => root.unmount());
+
+  root.render(as('kim'));
+  await shows('connected; 1; old,unsent');
+  root.render(as('lee'));
+
+  await shows(`connected; ; ${ErrorCode.notParticipant}`);
+  assert.equal(sent(link, '"connect"'), 2);
+});
