@@ -40,7 +40,10 @@ public enum Promise {
     GROUP_HANDLES_ALL("G13", "C27", "a group's workers handle every message, each channel in order"),
     CONFIRMED_NEVER_RETURNS("G13", "C28", "a message whose acknowledgement was confirmed never comes again"),
     PATTERN_RESUMES_EXACTLY("G5", "C29", "a pattern subscription gets each message once and in order, from its tokens"),
-    WEBHOOK_GETS_ALL("G13", "C30", "a webhook gets every message, each channel in order");
+    WEBHOOK_GETS_ALL("G13", "C30", "a webhook gets every message, each channel in order"),
+    REMOVED_WRITES_NOTHING("G14", "C31", "a removed user writes nothing to the room until they are added again"),
+    REMOVED_GETS_NOTHING("G14", "C32", "a removed user is sent nothing after the removal until they are added again"),
+    REMOVALS_EXERCISED("G14", "C33", "users are removed under every fault, refused at every port, and served again");
 
     private final String guarantee;
     private final String rule;
@@ -52,12 +55,12 @@ public enum Promise {
         this.text = text;
     }
 
-    /** G1 to G13. */
+    /** G1 to G14. */
     public String guarantee() {
         return guarantee;
     }
 
-    /** The checker's number, C1 to C30; T for damaged files. */
+    /** The checker's number, C1 to C33; T for damaged files. */
     public String rule() {
         return rule;
     }
