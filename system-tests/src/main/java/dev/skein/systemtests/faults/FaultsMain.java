@@ -8,6 +8,7 @@ import dev.skein.local.run.ReleasedBuild;
 import dev.skein.local.run.RunOptions;
 import dev.skein.local.run.Runs;
 import dev.skein.systemtests.faults.browsers.BrowserRun;
+import dev.skein.systemtests.faults.participants.ParticipantsRun;
 import dev.skein.systemtests.faults.plan.ChangeScenarios;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.MachineScenarios;
@@ -163,14 +164,17 @@ public final class FaultsMain implements Callable<Integer> {
         }
         FaultPlan plan = plan(possible);
         Checks.check(
-                !plan.isRecovery() || (ledger == null && !disks),
+                !(plan.isRecovery() || plan.hasParticipants()) || (ledger == null && !disks),
                 "scenario",
-                "recovery",
-                "one that has rounds, for --ledger and --disks");
+                plan.scenarioNames(),
+                "another for --ledger and --disks");
         Runs.quietClients();
         progress.say("faults in " + plan.data() + ", seed " + plan.seed() + ", scenarios " + plan.scenarioNames());
         if (plan.isRecovery()) {
             return finish(new RecoveryRun(plan, progress).run());
+        }
+        if (plan.hasParticipants()) {
+            return finish(new ParticipantsRun(plan, progress).run());
         }
         if (possible.contains(Scenario.BROWSERS) || possible.contains(Scenario.SOAK)) {
             Checks.check(
@@ -236,6 +240,7 @@ public final class FaultsMain implements Callable<Integer> {
                         scenario.zones() > 1 ? " (" + scenario.zones() + " zones)" : "")));
         text.append(String.format("%n%-16s %s%n", Scenario.UPGRADE.name(), Scenario.UPGRADE.line()));
         text.append(String.format("%-16s %s%n", Scenario.RECOVERY.name(), Scenario.RECOVERY.line()));
+        text.append(String.format("%-16s %s%n", Scenario.PARTICIPANTS.name(), Scenario.PARTICIPANTS.line()));
         text.append(String.format("%-16s %s%n", Scenario.BROWSERS.name(), Scenario.BROWSERS.line()));
         text.append(String.format("%-16s %s%n", Scenario.SOAK.name(), Scenario.SOAK.line()));
         text.append(String.format(

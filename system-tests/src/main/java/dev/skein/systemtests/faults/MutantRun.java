@@ -4,6 +4,8 @@ import dev.skein.local.check.Promise;
 import dev.skein.local.check.Recovers;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.process.Progress;
+import dev.skein.systemtests.faults.participants.ParticipantsReport;
+import dev.skein.systemtests.faults.participants.ParticipantsRun;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.Mutant;
 import dev.skein.systemtests.faults.plan.Scenario;
@@ -50,6 +52,11 @@ record MutantRun(Mutant mutant, List<Promise> broken, long millis, String failur
         try {
             if (plan.isRecovery()) {
                 RecoveryReport report = new RecoveryRun(plan, progress).run();
+                report.writeJson(directory.resolve("report.json"));
+                return new MutantRun(mutant, broken(report.verdicts()), since(start), "", report.replay());
+            }
+            if (plan.hasParticipants()) {
+                ParticipantsReport report = new ParticipantsRun(plan, progress).run();
                 report.writeJson(directory.resolve("report.json"));
                 return new MutantRun(mutant, broken(report.verdicts()), since(start), "", report.replay());
             }

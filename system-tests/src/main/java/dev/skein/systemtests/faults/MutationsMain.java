@@ -39,7 +39,7 @@ public final class MutationsMain implements Callable<Integer> {
     @Option(names = "--list", description = "List the mutations and exit.")
     private boolean list;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Mutations by name, or M-a to M-x (all).")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Mutations by name, or M-a to M-z (all).")
     private List<String> only = List.of();
 
     @Option(names = "--seed", paramLabel = "N", description = "Seed of all random choices (${DEFAULT-VALUE}).")

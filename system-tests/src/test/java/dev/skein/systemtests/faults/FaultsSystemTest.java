@@ -29,7 +29,7 @@ class FaultsSystemTest {
     void everyPromiseIsKeptUnderFaultsThatOverlap() throws Exception {
         Path ledger = folder.resolve("ledger.md");
 
-        int exit = faults("--scenario=kill-node,partition", "--seed=1", "--ledger=" + ledger);
+        int exit = faults("--scenario=kill-node,partition", "--seed=1", "--rounds=2", "--ledger=" + ledger);
 
         JsonNode report = report();
         assertEquals(0, exit, report.toPrettyString());
@@ -56,6 +56,26 @@ class FaultsSystemTest {
     }
 
     @Test
+    void removedUsersNeitherWriteNorReadUnderCutsAndLeaderChanges() {
+        int exit = faults("--scenario=participants", "--seed=1", "--rounds=4");
+
+        assertEquals(0, exit, report().toPrettyString());
+    }
+
+    @Test
+    void aRemovedUserWhoWritesOrReadsIsFound() throws IOException {
+        Path table = folder.resolve("table.json");
+
+        int exit = MutationsMain.commandLine()
+                .execute(
+                        "--only=removed-user-writes,removed-user-reads",
+                        "--data=" + folder.resolve("mutants"),
+                        "--json=" + table);
+
+        assertEquals(0, exit, Files.readString(table));
+    }
+
+    @Test
     void refusesWhatItCannotDoWithoutStartingAnything() {
         assertEquals(2, faults("--scenario=flood"));
         assertEquals(2, faults("--regions=us,eu"));
@@ -66,7 +86,6 @@ class FaultsSystemTest {
         List<String> arguments = new ArrayList<>(List.of(
                 "--data=" + folder.resolve("run"),
                 "--json=" + folder.resolve("report.json"),
-                "--rounds=2",
                 "--recovery-max-ms=60000",
                 "--standstill-max-ms=60000"));
         arguments.addAll(List.of(more));

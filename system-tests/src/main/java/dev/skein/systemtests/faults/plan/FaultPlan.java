@@ -66,7 +66,7 @@ public record FaultPlan(
                 "minutes",
                 duration.toSeconds() / 60.0,
                 "more than 0, at most " + MINUTES_MAX);
-        for (Scenario alone : List.of(Scenario.RECOVERY, Scenario.BROWSERS, Scenario.SOAK)) {
+        for (Scenario alone : List.of(Scenario.RECOVERY, Scenario.PARTICIPANTS, Scenario.BROWSERS, Scenario.SOAK)) {
             Checks.check(
                     scenarios.size() == 1 || !scenarios.contains(alone),
                     "scenario",
@@ -129,6 +129,10 @@ public record FaultPlan(
 
     public boolean isRecovery() {
         return scenarios.contains(Scenario.RECOVERY);
+    }
+
+    public boolean hasParticipants() {
+        return scenarios.contains(Scenario.PARTICIPANTS);
     }
 
     public boolean hasConsumers() {

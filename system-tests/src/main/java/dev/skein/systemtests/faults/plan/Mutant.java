@@ -60,7 +60,9 @@ public record Mutant(
             inServers("M-u", Mutation.ERASURE_SKIPPED, "snapshots,deletion", 1, Promise.ERASED),
             inServers("M-v", Mutation.RECOVERY_KEEPS_EPOCH, "recovery", 1, Promise.POSITIONS_HOLD),
             inServers("M-w", Mutation.OLD_VOTERS_UNFENCED, "recovery", 1, Promise.OLD_VOTERS_FENCED),
-            inServers("M-x", Mutation.PROGRESS_NOT_STORED, "consume", 1, Promise.CONFIRMED_NEVER_RETURNS));
+            inServers("M-x", Mutation.PROGRESS_NOT_STORED, "consume", 1, Promise.CONFIRMED_NEVER_RETURNS),
+            inServers("M-y", Mutation.REMOVED_USER_WRITES, "participants", 1, Promise.REMOVED_WRITES_NOTHING),
+            inServers("M-z", Mutation.REMOVED_USER_READS, "participants", 1, Promise.REMOVED_GETS_NOTHING));
 
     private static Mutant inServers(String letter, Mutation mutation, String scenarios, int rounds, Promise checker) {
         return new Mutant(letter, mutation.word(), Optional.of(mutation), scenarios, rounds, checker);

@@ -250,6 +250,13 @@ public record Scenario(
             CUT_REGION,
             KILL_REGION);
 
+    /** It has a run of its own, with access control. */
+    public static final Scenario PARTICIPANTS = scenario(
+            "participants",
+            "users are removed from rooms while nodes are cut off and leaders change; runs alone",
+            CUT_NODE,
+            KILL_LEADER);
+
     /** It has a run of its own, and needs Node.js and npm. */
     public static final Scenario BROWSERS = scenario(
             "browsers",
@@ -301,7 +308,11 @@ public record Scenario(
     }
 
     private static Stream<Scenario> known() {
-        return Stream.of(ALL, List.of(UPGRADE, RECOVERY, BROWSERS, SOAK), ChangeScenarios.all(), MachineScenarios.ALL)
+        return Stream.of(
+                        ALL,
+                        List.of(UPGRADE, RECOVERY, PARTICIPANTS, BROWSERS, SOAK),
+                        ChangeScenarios.all(),
+                        MachineScenarios.ALL)
                 .flatMap(List::stream);
     }
 

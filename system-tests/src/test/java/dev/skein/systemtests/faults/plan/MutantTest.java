@@ -20,7 +20,7 @@ class MutantTest {
 
     @Test
     void theWholeListOfTheProgrammeIsThereInItsOrder() {
-        List<String> letters = IntStream.rangeClosed('a', 'x')
+        List<String> letters = IntStream.rangeClosed('a', 'z')
                 .mapToObj(letter -> "M-" + (char) letter)
                 .toList();
 
