@@ -51,6 +51,7 @@ record Auditor(SoakCluster cluster, Ledger ledger, Path backup) {
                 .restore(
                         backup,
                         RestoreOptions.defaults()
+                                .withNamespace(SoakCluster.NAMESPACE)
                                 .withNewName(RESTORED)
                                 .withShards(2)
                                 .withRetentionAge(Duration.ZERO))

@@ -4,6 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
+import dev.skein.local.check.Verdict;
 import dev.skein.local.process.Progress;
 import java.util.List;
 import java.util.function.Supplier;
@@ -25,7 +26,8 @@ final class Findings {
         TIMED("G10", "a message's time lies between its send and its receipt, and it expires"),
         CHANGED("G11", "the first read after an edit or a deletion shows it"),
         RESTORED("G12", "a pruned backup restores every retained message at its serial"),
-        CONSUMED("G13", "the group and the webhook get every message that is not deleted");
+        CONSUMED("G13", "the group and the webhook get every message that is not deleted"),
+        REMOVED("G14", "a removed user writes nothing and is sent nothing, and is served after a return");
 
         final String guarantee;
         final String text;
@@ -58,6 +60,10 @@ final class Findings {
             examples.put(rule, example);
             progress.say("VIOLATED " + rule.guarantee + ": " + example);
         }
+    }
+
+    void check(Rule rule, Verdict verdict) {
+        check(rule, verdict.isKept(), () -> verdict.promise().rule() + " " + verdict.word() + " " + verdict.examples());
     }
 
     void failed(String what) {

@@ -3,6 +3,7 @@ package dev.skein.systemtests.faults.soak;
 import dev.skein.client.ClientTls;
 import dev.skein.client.Credential;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.ClusterStatus;
 import dev.skein.local.launch.Certificates;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.LocalCluster;
@@ -11,7 +12,10 @@ import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.PlaceName;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.ClusterStartException;
+import dev.skein.systemtests.cluster.UserTokens;
 import dev.skein.systemtests.faults.environment.Pause;
+import dev.skein.systemtests.faults.participants.Access;
+import dev.skein.systemtests.faults.participants.RoomTraffic;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -87,7 +92,8 @@ final class SoakCluster implements AutoCloseable {
             processes = LocalCluster.start(
                     ClusterPlan.of(plan.regions(), plan.zones(), plan.wan(), plan.shards())
                             .withName("faults")
-                            .withNamespaces(List.of(chat))
+                            .withNamespaces(List.of(
+                                    chat, RoomTraffic.namespace(plan.regions().get(0), RETENTION)))
                             .withLaunch(NodeLaunch.small().withNodeSettings(settings)),
                     plan.data(),
                     progress,
@@ -112,6 +118,10 @@ final class SoakCluster implements AutoCloseable {
                 .requestTimeout(PATIENCE)
                 .closeTimeout(Duration.ZERO)
                 .build();
+    }
+
+    Access access() {
+        return new Access(processes, root, new UserTokens(tokenSecret), Optional.of(trust));
     }
 
     /** Over nine rounds, each of three regions is killed, cut off and paused once. Returns what happened. */
@@ -148,7 +158,10 @@ final class SoakCluster implements AutoCloseable {
         await(
                 "the goal is met and the leaders are at home",
                 () -> operator.admin().status(false).join().namespaces().stream()
-                        .anyMatch(each -> each.goalMet() && each.shardsLedAtHome() == each.shards()));
+                        .filter(each -> each.goalMet() && each.shardsLedAtHome() == each.shards())
+                        .map(ClusterStatus.NamespaceHealth::name)
+                        .toList()
+                        .containsAll(List.of(NAMESPACE, RoomTraffic.NAMESPACE)));
     }
 
     static void await(String what, BooleanSupplier condition) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import dev.skein.core.FileTree;
 import dev.skein.local.process.Progress;
 import dev.skein.local.traffic.Chat;
 import dev.skein.systemtests.faults.browsers.ClientJs;
+import dev.skein.systemtests.faults.participants.RoomTraffic;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.result.RunReport;
 import java.io.IOException;
@@ -27,6 +28,8 @@ public final class SoakRun {
     private static final Duration VISIT = Duration.ofSeconds(5);
     private static final Duration SAMPLE = Duration.ofSeconds(30);
     private static final Duration BACKUP = Duration.ofSeconds(70);
+
+    private static final Duration ROOM_PERIOD = Duration.ofMillis(500);
 
     private final FaultPlan plan;
     private final Progress progress;
@@ -59,7 +62,8 @@ public final class SoakRun {
         try (SoakCluster cluster = new SoakCluster(plan, progress)) {
             cluster.awaitHealthy();
             try (Backends backends = new Backends(cluster, ledger, findings);
-                    Browsers browsers = new Browsers(built, cluster, ledger, findings)) {
+                    Browsers browsers = new Browsers(built, cluster, ledger, findings);
+                    RoomTraffic rooms = new RoomTraffic(cluster.access(), plan.seed())) {
                 if (Plot.isJudged(plan.duration())) {
                     PastDeletions.make(cluster.operator, plan.shards(), progress);
                 }
@@ -72,8 +76,14 @@ public final class SoakRun {
                 }
                 Auditor auditor =
                         new Auditor(cluster, ledger, plan.data().resolve("data").resolve("backup"));
+                rooms.start(ROOM_PERIOD);
                 underTraffic(
-                        chat, new Conversation(chat, chatters, cluster.operator, ledger, findings), auditor, picture);
+                        chat,
+                        new Conversation(chat, chatters, cluster.operator, ledger, findings),
+                        auditor,
+                        rooms,
+                        picture);
+                rooms.finish(SoakCluster.PATIENCE).forEach(verdict -> findings.check(Findings.Rule.REMOVED, verdict));
                 progress.say("waiting for the last deliveries, and restoring the backup");
                 SoakCluster.await("every message is acknowledged and delivered", ledger::isSettled);
                 auditor.restore(channels);
@@ -87,7 +97,7 @@ public final class SoakRun {
         }
     }
 
-    private void underTraffic(Chat chat, Conversation conversation, Auditor auditor, Path picture)
+    private void underTraffic(Chat chat, Conversation conversation, Auditor auditor, RoomTraffic rooms, Path picture)
             throws IOException, InterruptedException {
         Random fates = new Random(plan.seed());
         Random visits = new Random(plan.seed());
@@ -102,32 +112,35 @@ public final class SoakRun {
                             plan.regions().get(visits.nextInt(plan.regions().size())),
                             Conversation.channel(chat.line(linesDue()).room())));
             every(timers, BACKUP, auditor::backUp);
-            runRounds(auditor.cluster(), picture);
+            runRounds(auditor.cluster(), rooms, picture);
         } finally {
             timers.shutdown();
             timers.awaitTermination(SoakCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
-    private void runRounds(SoakCluster cluster, Path picture) throws IOException, InterruptedException {
+    private void runRounds(SoakCluster cluster, RoomTraffic rooms, Path picture)
+            throws IOException, InterruptedException {
         double minutes = plan.duration().toSeconds() / 60.0;
         int rounds = plan.rounds() > 0 ? plan.rounds() : (int) Math.max(1, Math.round(minutes / ROUND_MINUTES));
         for (int round = 0; round < rounds; round++) {
             int number = round;
             if (round % ROUNDS_PER_RESTART == 0) {
                 sampleUntil((round + 0.1) * minutes / rounds, cluster, picture);
-                inject(cluster::restartInTurn);
+                inject(cluster::restartInTurn, rooms);
             }
             sampleUntil((round + 0.5) * minutes / rounds, cluster, picture);
-            inject(() -> cluster.loseRegion(number));
+            inject(() -> cluster.loseRegion(number), rooms);
         }
         sampleUntil(minutes, cluster, picture);
     }
 
-    private void inject(Fault fault) throws IOException, InterruptedException {
+    private void inject(Fault fault, RoomTraffic rooms) throws IOException, InterruptedException {
         double from = minute();
         progress.say("a fault begins");
+        long since = System.nanoTime();
         String what = fault.inject();
+        rooms.survived(what, since);
         events.add(new SoakReport.Event(what, from, minute()));
         progress.say(what + ": over");
     }
