@@ -7,7 +7,7 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import dev.skein.client.Change;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
-import dev.skein.client.Receipt;
+import dev.skein.client.RoomChange;
 import dev.skein.client.erasure.UserErasureReport;
 import dev.skein.systemtests.model.nodes.Calls;
 import dev.skein.systemtests.model.nodes.Nodes;
@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The steps that change messages, and erase a user. */
-record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
+record ChangeSteps(Nodes nodes, Model model, MessageSteps messages, RoomSteps rooms) {
     void change(Operation.ChangeMessage step) {
         Fold fold = new Fold(model.channel(step.channel()), step.user());
         if (!model.hasChanges(step.channel())) {
@@ -40,12 +40,15 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
         String user = (revises && !moderates) || step.kind() == Change.Kind.DELETE ? target.user() : step.user();
         // If a time to live and the age pass together, it is open whether the change's dead letter stays.
         Item item = messages.changeItem(user, change, step.poison() && revises && target.expiryHour() == Item.NEVER);
-        Receipt receipt = messages.send(step.via(), step.channel(), item);
-        if (step.kind() == Change.Kind.READ && line.serial() <= fold.read()) {
-            expect(receipt.duplicate(), "receipt of a marker that moves back", receipt, "a duplicate");
-        } else {
-            messages.record(step.channel(), receipt.serial(), item);
-        }
+        boolean movesBack = step.kind() == Change.Kind.READ && line.serial() <= fold.read();
+        rooms.write(step.via(), step.channel(), item, step.byUser() && !user.isEmpty())
+                .ifPresent(receipt -> {
+                    if (movesBack && !fold.channel().room().isMarkedUnread(user)) {
+                        expect(receipt.duplicate(), "receipt of a marker that moves back", receipt, "a duplicate");
+                    } else {
+                        messages.record(step.channel(), receipt.serial(), item);
+                    }
+                });
     }
 
     void eraseUser(Operation.EraseUser step) {
@@ -57,17 +60,21 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
             follow(channel, step.user());
         }
         Disks.check(nodes, model);
+        nodes.users().renew(step.user());
     }
 
     /** The server announces the deletions in an order of its own. A moderator's edits stay. */
     private void follow(String channel, String user) {
         List<Model.Placed> erased = model.readable(channel).stream()
-                .filter(each -> each.item().user().equals(user) && !each.item().isByModerator())
+                .filter(each -> names(each.item(), user) && !each.item().isByModerator())
                 .toList();
-        if (erased.isEmpty()) {
+        if (erased.isEmpty() && !model.hasParticipants(channel)) {
             return;
         }
         erased.forEach(each -> model.delete(channel, each.serial(), each.serial()));
+        if (model.hasParticipants(channel)) {
+            forget(channel, user);
+        }
         HistoryQuery news = HistoryQuery.oldestFirst(channel)
                 .withFrom(model.channel(channel).lastSerial() + 1)
                 .withLimit(HistoryQuery.LIMIT_MAX);
@@ -89,6 +96,26 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
             announced.add(item.target());
         }
         expect(announced.containsAll(repeated), "deletions in " + channel, announced, "also " + repeated);
+    }
+
+    /** A room that knows the user first forgets them. That change names them, so it is erased too. */
+    private void forget(String channel, String user) {
+        RoomChange forget = RoomChange.of(RoomChange.Action.FORGET, user);
+        if (model.channel(channel).room().isChangedBy("", forget)) {
+            long serial = model.channel(channel).lastSerial() + 1;
+            model.publish(
+                    channel,
+                    serial,
+                    messages.changeItem("", Change.ofRoom(forget).asModerator(), false));
+            model.delete(channel, serial, serial);
+        }
+    }
+
+    private static boolean names(Item item, String user) {
+        return item.user().equals(user)
+                || item.roomChange()
+                        .filter(change -> change.user().equals(user))
+                        .isPresent();
     }
 
     private static Change changeOf(Change.Kind kind, Fold.Line line) {

@@ -1,11 +1,14 @@
 package dev.skein.systemtests.model;
 
 import dev.skein.client.Change;
+import dev.skein.client.RoomChange;
+import dev.skein.client.RoomRole;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.GroupModel;
 import dev.skein.systemtests.model.reference.Model;
 import dev.skein.systemtests.model.reference.Policy;
+import dev.skein.systemtests.model.reference.RoomModel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -28,9 +31,13 @@ final class Generator {
     /** Every second one of those replaces read markers. */
     private final boolean compacts;
 
+    /** Half of each kind have participants, which rule out forgetting channels. */
+    private final boolean participants;
+
     private Generator(long seed) {
         changes = Math.floorMod(seed, 3) == 2;
         compacts = Math.floorMod(seed, 6) == 5;
+        participants = changes && Math.floorMod(seed, 12) >= 6;
         random = new SplittableRandom(seed);
         offer(16, this::publish);
         offer(1, () -> new Operation.Republish(site(), channel()));
@@ -42,7 +49,14 @@ final class Generator {
         offer(3, () -> new Operation.SetRetention(namespace(), policy()));
         offer(1, () -> new Operation.SetResidency(namespace(), random.nextBoolean()));
         offer(3, () -> new Operation.Backup(site()));
-        offer(2, () -> new Operation.Restore(namespace(), pick(NAMESPACES), random.nextInt(1, 4), random.nextInt(3)));
+        offer(
+                2,
+                () -> new Operation.Restore(
+                        namespace(),
+                        pick(NAMESPACES),
+                        random.nextInt(1, 4),
+                        random.nextInt(3),
+                        participants && oneIn(2)));
         offer(3, this::startGroup);
         offer(6, () -> new Operation.Consume(site(), group(), oneIn(3)));
         offer(1, () -> new Operation.Revoke(site(), pick(List.of(AccessSteps.Kind.values()))));
@@ -52,6 +66,10 @@ final class Generator {
         if (changes) {
             offer(24, this::change);
             offer(2, () -> new Operation.EraseUser(site(), pick(Fold.USERS)));
+        }
+        if (participants) {
+            offer(50, this::changeRoom);
+            offer(10, () -> new Operation.Say(site(), room(), pick(RoomModel.USERS)));
         }
     }
 
@@ -63,6 +81,11 @@ final class Generator {
     private List<Operation> generate(int steps) {
         NAMESPACES.forEach(name -> sequence.add(createNamespace(name)));
         sequence.add(createGroup("first"));
+        if (participants) {
+            String room = NAMESPACES.get(0) + ":" + Model.CHANNELS.get(0);
+            sequence.add(new Operation.ChangeRoom(site(), room, "ann", true, settings(RoomChange.create())));
+            sequence.add(new Operation.ChangeRoom(site(), room, "ann", true, RoomChange.add("bob", role())));
+        }
         while (sequence.size() < steps) {
             pick(choices).run();
         }
@@ -81,7 +104,7 @@ final class Generator {
     private void outage() {
         sequence.add(new Operation.BeginOutage(pick(Site.VOTERS)));
         for (int left = random.nextInt(5); left > 0; left--) {
-            sequence.add(changes && oneIn(2) ? change() : publish());
+            sequence.add(participants && oneIn(2) ? changeRoom() : changes && oneIn(2) ? change() : publish());
         }
         for (int left = random.nextInt(3); left > 0; left--) {
             sequence.add(startGroup());
@@ -108,7 +131,52 @@ final class Generator {
                 random.nextInt(3),
                 pick(List.copyOf(EnumSet.range(Change.Kind.EDIT, Change.Kind.READ))),
                 pick(Fold.USERS),
-                oneIn(4));
+                oneIn(4),
+                participants && !oneIn(3));
+    }
+
+    private Operation changeRoom() {
+        String room = room();
+        String author = oneIn(2) ? "ann" : pick(RoomModel.USERS);
+        String user = pick(RoomModel.USERS);
+        if (room.endsWith(RoomModel.DIRECT) && oneIn(2)) {
+            RoomChange open = RoomChange.of(RoomChange.Action.OPEN_DIRECT, author.equals("ann") ? "bob" : "ann");
+            return new Operation.ChangeRoom(site(), room, author, true, open);
+        }
+        RoomChange change =
+                room.endsWith(Model.CHANNELS.get(0)) || oneIn(2) ? roomChange(user) : settings(RoomChange.create());
+        return new Operation.ChangeRoom(site(), room, author, !oneIn(3), change);
+    }
+
+    private RoomChange roomChange(String user) {
+        return pick(List.of(
+                settings(RoomChange.create()),
+                settings(RoomChange.update()),
+                RoomChange.add(user),
+                RoomChange.add(user),
+                RoomChange.add(user, role()),
+                RoomChange.join(),
+                RoomChange.leave(),
+                RoomChange.remove(user),
+                RoomChange.setRole(user, role()),
+                RoomChange.mute(user, MessageSteps.hours(oneIn(3) ? 0 : 1)),
+                RoomChange.ban(user),
+                RoomChange.unban(user),
+                RoomChange.markUnread(),
+                RoomChange.of(RoomChange.Action.FORGET, user)));
+    }
+
+    private RoomChange settings(RoomChange change) {
+        RoomChange described = change.withDescription(pick(List.of("", "1", "2")));
+        return oneIn(3) ? described : described.withOpen(oneIn(2)).withHideHistory(oneIn(2));
+    }
+
+    private RoomRole role() {
+        return pick(List.of(RoomRole.MEMBER, RoomRole.MODERATOR, RoomRole.OWNER));
+    }
+
+    private String room() {
+        return oneIn(6) ? namespace() + ":" + RoomModel.DIRECT : channel();
     }
 
     private Operation delete() {
@@ -116,7 +184,8 @@ final class Generator {
     }
 
     private Operation createNamespace(String name) {
-        return new Operation.CreateNamespace(name, random.nextInt(1, 3), policy(), oneIn(3), changes, compacts);
+        return new Operation.CreateNamespace(
+                name, random.nextInt(1, 3), policy(), oneIn(3), changes, compacts, participants);
     }
 
     private Operation startGroup() {
@@ -134,7 +203,7 @@ final class Generator {
                 oneIn(2) ? random.nextInt(2, 7) : 0,
                 oneIn(3),
                 ageHours,
-                ageHours > 0 && oneIn(2),
+                ageHours > 0 && oneIn(2) && !participants,
                 oneIn(2) && !changes);
     }
 

@@ -59,7 +59,7 @@ final class MessageSteps {
 
     /** Starts a publish that may have to wait for a leader. The result awaits it, and tells the model. */
     Runnable beginPublish(String channel) {
-        Item item = plainItem();
+        Item item = plainItem("");
         CompletableFuture<Receipt> receipt = nodes.operator()
                 .publish(channel, outgoing(item))
                 .exceptionallyAsync(unknown -> send(Site.US, channel, item));
@@ -88,7 +88,7 @@ final class MessageSteps {
         long first = step.count() == 0 ? 1 : Math.max(1, last - step.count() + 1);
         Deletion range =
                 step.count() == 0 ? Deletion.purgeBefore(channel, last + 1) : Deletion.of(channel, first, last);
-        Item notice = plainItem();
+        Item notice = plainItem("");
         Deletion deletion = step.notice() ? range.withNotice(outgoing(notice)) : range;
         DeletionResult result =
                 retry(() -> await(nodes.near(step.via()).client().deletions().delete(deletion)));
@@ -111,8 +111,8 @@ final class MessageSteps {
         subscribers.rooms().reconnect();
     }
 
-    private Item plainItem() {
-        return new Item(++items, "", model.hour(), Item.NEVER, false, "", Optional.empty());
+    Item plainItem(String user) {
+        return new Item(++items, "", model.hour(), Item.NEVER, false, user, Optional.empty());
     }
 
     Item changeItem(String user, Change change, boolean poison) {
@@ -132,7 +132,7 @@ final class MessageSteps {
         model.publish(channel, serial, item);
     }
 
-    private static OutgoingMessage outgoing(Item item) {
+    static OutgoingMessage outgoing(Item item) {
         OutgoingMessage message = item.hasPayload()
                 ? OutgoingMessage.of(item.payload()).withHeader("mark", item.mark())
                 : OutgoingMessage.of("");

@@ -59,9 +59,10 @@ final class NamespaceSteps {
 
     void create(Operation.CreateNamespace step) {
         delete(step.namespace());
+        RoomOptions rooms = step.participants() ? RoomOptions.none().withParticipants(true) : RoomOptions.none();
         NamespaceSpec spec = NamespaceSpec.builder(step.namespace())
                 .changes(step.changes())
-                .rooms(step.compacts() ? RoomOptions.none().withCompactAfter(NOT_WITHIN_A_TRIAL) : RoomOptions.none())
+                .rooms(step.compacts() ? rooms.withCompactAfter(NOT_WITHIN_A_TRIAL) : rooms)
                 .build()
                 .withShards(step.shards())
                 .withHomeRegion(Site.HOME)
@@ -70,6 +71,9 @@ final class NamespaceSteps {
         Calls.change(() -> admin().createNamespace(spec), Reason.ALREADY_EXISTS);
         model.createNamespace(step.namespace(), step.policy(), step.homeOnly(), step.changes());
         model.namespace(step.namespace()).setCompacts(step.compacts());
+        if (step.participants()) {
+            model.namespace(step.namespace()).addParticipants();
+        }
     }
 
     private void delete(String name) {
@@ -173,10 +177,15 @@ final class NamespaceSteps {
                 .withNewName(step.namespace())
                 .withShards(step.shards())
                 .withKeys(true);
+        Model newest = increments.get(0).contents;
+        // The model cannot keep later removals of messages, so it keeps those of users only where there are no others.
+        boolean keeps = step.keepsRemovals()
+                && newest.namespaces().contains(step.source())
+                && newest.namespace(step.source()).onlyAddsTo(increment.contents.namespace(step.source()));
         RestoreOptions options =
-                ago == 0 ? latest : latest.withUntil(increment.completed).withUndoRemovals(true);
+                ago == 0 ? latest : latest.withUntil(increment.completed).withUndoRemovals(!keeps);
         Calls.change(() -> nodes.operator().backups().restore(backup, options), Reason.ALREADY_EXISTS);
-        model.restore(increment.contents, step.source(), step.namespace());
+        model.restore(increment.contents, newest, step.source(), step.namespace(), !keeps);
         readers.awaitRemovals(step.namespace() + ":");
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.systemtests.model;
 
 import dev.skein.client.Change;
+import dev.skein.client.RoomChange;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.reference.GroupModel;
 import dev.skein.systemtests.model.reference.Policy;
@@ -79,11 +80,29 @@ sealed interface Operation {
     }
 
     /** Changes the message that lies so many before the newest. A second reaction takes the first back. */
-    record ChangeMessage(Site via, String channel, int ago, Change.Kind kind, String user, boolean poison)
+    record ChangeMessage(
+            Site via, String channel, int ago, Change.Kind kind, String user, boolean poison, boolean byUser)
             implements OnChannel, DuringOutage {
         @Override
         public void apply(Trial trial) {
             trial.changes.change(this);
+        }
+    }
+
+    /** Changes a room or its participants, with the author's token or as a service in their name. */
+    record ChangeRoom(Site via, String channel, String author, boolean byUser, RoomChange change)
+            implements OnChannel, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.rooms.change(this);
+        }
+    }
+
+    /** Publishes a message with a user's token. */
+    record Say(Site via, String channel, String user) implements OnChannel, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.rooms.say(this);
         }
     }
 
@@ -121,7 +140,13 @@ sealed interface Operation {
 
     /** Creates a namespace, after deleting any of that name. */
     record CreateNamespace(
-            String namespace, int shards, Policy policy, boolean homeOnly, boolean changes, boolean compacts)
+            String namespace,
+            int shards,
+            Policy policy,
+            boolean homeOnly,
+            boolean changes,
+            boolean compacts,
+            boolean participants)
             implements OnNamespace {
         @Override
         public void apply(Trial trial) {
@@ -152,8 +177,9 @@ sealed interface Operation {
         }
     }
 
-    /** Replaces a namespace by a source as it was some increments ago. */
-    record Restore(String source, String namespace, int shards, int incrementsAgo) implements OnNamespace {
+    /** Replaces a namespace by a source as it was some increments ago. Later removals are kept only of users. */
+    record Restore(String source, String namespace, int shards, int incrementsAgo, boolean keepsRemovals)
+            implements OnNamespace {
         @Override
         public void apply(Trial trial) {
             trial.namespaces.restore(this);

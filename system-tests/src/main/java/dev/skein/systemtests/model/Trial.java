@@ -21,6 +21,7 @@ final class Trial {
 
     final MessageSteps messages;
     final ChangeSteps changes;
+    final RoomSteps rooms;
     final NamespaceSteps namespaces;
     final GroupSteps groups;
     final AccessSteps access;
@@ -46,7 +47,8 @@ final class Trial {
         subscribers = new Subscribers(nodes, model, rooms);
         messages = new MessageSteps(nodes, model, readers, subscribers);
         namespaces = new NamespaceSteps(nodes, model, readers, subscribers, backup);
-        changes = new ChangeSteps(nodes, model, messages);
+        this.rooms = new RoomSteps(nodes, model, messages);
+        changes = new ChangeSteps(nodes, model, messages, this.rooms);
         groups = new GroupSteps(nodes, model, receiver);
         access = new AccessSteps(nodes);
         topology = new TopologySteps(nodes, model, messages, subscribers);

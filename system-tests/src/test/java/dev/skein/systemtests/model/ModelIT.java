@@ -1,5 +1,8 @@
 package dev.skein.systemtests.model;
 
+import dev.skein.client.Change;
+import dev.skein.client.RoomChange;
+import dev.skein.systemtests.model.reference.RoomModel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ModelIT {
     private static final Seed LONG = new Seed(31_608, 40);
     private static final Seed CHANGES = new Seed(41, 40);
+    private static final Seed PARTICIPANTS = new Seed(8, 20);
     private static final Seed SHORT = new Seed(553, 14);
 
     record Seed(long number, int steps) {
@@ -29,7 +33,7 @@ class ModelIT {
     }
 
     static List<Seed> seeds() {
-        return List.of(LONG, CHANGES, SHORT);
+        return List.of(LONG, CHANGES, PARTICIPANTS, SHORT);
     }
 
     @Test
@@ -45,6 +49,12 @@ class ModelIT {
     }
 
     @Test
+    @Tag("slow")
+    void everyUserAgreesWithTheModelWhenParticipantsChange(@TempDir Path directory) throws IOException {
+        run(PARTICIPANTS, directory, Optional.empty());
+    }
+
+    @Test
     void everyReaderAgreesWithTheModelThroughARecovery(@TempDir Path directory) throws IOException {
         run(SHORT, directory, Optional.empty());
     }
@@ -53,7 +63,8 @@ class ModelIT {
     @Tag("slow")
     void aRestoreToBeforeAResetKeepsTheProgressOfThatTime(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false, false, false),
+                new Operation.CreateNamespace(
+                        "red", 1, new Policy(0, false, 0, false, false), false, false, false, false),
                 new Operation.CreateGroup("first", "red", "", GroupModel.Kind.ORDERED, true),
                 new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
                 new Operation.Consume(Site.US, "first", false),
@@ -62,12 +73,47 @@ class ModelIT {
                 new Operation.ResetGroup("first", true),
                 new Operation.Publish(Site.US, "red:room.1", 1, "", 0, false),
                 new Operation.Backup(Site.US),
-                new Operation.Restore("red", "red", 2, 1),
+                new Operation.Restore("red", "red", 2, 1, false),
                 new Operation.Consume(Site.US, "first", false));
         assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.silent()));
     }
 
-    private static void run(Seed seed, Path directory, Optional<Path> clientJs) throws IOException {
+    @Test
+@Tag("slow")
+void participantsOutliveTheirChanges(@TempDir Path directory) throws IOException {
+String room = "red:room.1";
+List<Operation> steps = List.of(
+new Operation.CreateNamespace("red", 2, new Policy(3, false, 0, false, false), true, true, true, true),
+byAnn(room, RoomChange.create().withHideHistory(true)),
+new Operation.Say(Site.US, room, "ann"),
+byAnn(room, RoomChange.add("bob")),
+byAnn("red:" + RoomModel.DIRECT, RoomChange.of(RoomChange.Action.OPEN_DIRECT, "bob")),
+new Operation.Publish(Site.US, room, 4, "", 0, false),
+new Operation.ChangeMessage(Site.US, room, 0, Change.Kind.READ, "ann", false, true),
+byAnn(room, RoomChange.markUnread()),
+new Operation.ChangeMessage(Site.US, room, 1, Change.Kind.READ, "ann", false, true),
+byAnn(room, RoomChange.mute("bob", MessageSteps.hours(1))),
+new Operation.Say(Site.GATEWAY, room, "bob"),
+new Operation.Backup(Site.US),
+byAnn(room, RoomChange.ban("bob")),
+byAnn(room, RoomChange.add("cy")),
+new Operation.Backup(Site.US),
+new Operation.Restore("red", "blue", 1, 1, true),
+new Operation.Delete(Site.US, room, 0, 0, false),
+new Operation.Restart(Site.STORAGE, true),
+new Operation.Restore("red", "red", 3, 1, false),
+new Operation.BeginOutage(Site.EU_B),
+byAnn(room, RoomChange.remove("bob")),
+new Operation.Recover(),
+new Operation.EraseUser(Site.US, "bob"));
+assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
+}
+
+private static Operation byAnn(String room, RoomChange change) {
+return new Operation.ChangeRoom(Site.GATEWAY, room, "ann", true, change);
+}
+
+private static void run(Seed seed, Path directory, Optional<Path> clientJs) throws IOException {
         Trial.run(seed.sequence(), directory, clientJs, Progress.timed())
                 .ifPresent(failure -> fail(
                         "step %d: %s; to shrink it: scripts/model --seed %d --steps %d"

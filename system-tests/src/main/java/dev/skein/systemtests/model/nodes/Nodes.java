@@ -6,17 +6,12 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 
 import com.codahale.metrics.Gauge;
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jose.JWSObject;
-import com.nimbusds.jose.Payload;
-import com.nimbusds.jose.crypto.MACSigner;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.ClusterStatus;
 import dev.skein.client.balancer.BalancerStatus;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.embedded.EmbeddedCluster;
+import dev.skein.systemtests.cluster.UserTokens;
 import dev.skein.systemtests.model.reference.Model;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +33,7 @@ public final class Nodes implements AutoCloseable {
     private final SteppedClock clock = new SteppedClock();
     private final Map<Site, Node> nodes = new EnumMap<>(Site.class);
     private final List<Node> created = new ArrayList<>();
+    private final UserClients users = new UserClients(this);
     private final EmbeddedCluster cluster;
 
     public Nodes(Path directory, String webhookUrl) throws IOException {
@@ -62,6 +58,10 @@ public final class Nodes implements AutoCloseable {
 
     public SteppedClock clock() {
         return clock;
+    }
+
+    public UserClients users() {
+        return users;
     }
 
     public Node at(Site site) {
@@ -129,22 +129,14 @@ public final class Nodes implements AutoCloseable {
                 }));
     }
 
-    /** A token that reads everything for 23 hours. Its user is also its id. */
+    /** A token that reads and writes everything for 23 hours. Its user is also its id. */
     public String token(String user) {
-        long now = clock.now().getEpochSecond();
-        Map<String, Object> claims =
-                Map.of("sub", user, "jti", user, "aud", "skein", "iat", now - 1, "exp", now + 23 * 3_600);
-        try {
-            JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.HS256), new Payload(claims));
-            token.sign(new MACSigner(TOKEN_SECRET));
-            return token.serialize();
-        } catch (JOSEException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return new UserTokens(TOKEN_SECRET).sign(user, clock.now(), Map.of());
     }
 
     @Override
     public void close() {
+        users.close();
         created.forEach(Node::closeClient);
         cluster.close();
     }
@@ -166,7 +158,7 @@ public final class Nodes implements AutoCloseable {
                 cluster: {name: model, %s}
                 node: {%s, %s, transport: plaintext, eventLoopThreads: 1, edge: {listen: '%s'},
                   access: {rootKey: %s,
-                    tokens: {secret: '%s', audience: skein, holders: users, allow: ['subscribe,history=*']}}}
+                    tokens: {secret: '%s', audience: skein, holders: users, allow: ['subscribe,history,publish=*']}}}
                 """
                         .formatted(
                                 membership,

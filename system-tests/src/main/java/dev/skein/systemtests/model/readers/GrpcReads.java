@@ -12,6 +12,7 @@ import dev.skein.client.Message;
 import dev.skein.client.PatternListener;
 import dev.skein.client.PatternSubscription;
 import dev.skein.client.Position;
+import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
@@ -31,11 +32,11 @@ final class GrpcReads {
 
     private GrpcReads() {}
 
-    static List<Seen> history(Node node, HistoryQuery query) {
+    static List<Seen> history(SkeinClient client, HistoryQuery query) {
         List<Seen> messages = new ArrayList<>();
         Optional<HistoryQuery> next = Optional.of(query.withLimit(PAGE_MESSAGES));
         while (next.isPresent()) {
-            HistoryPage page = await(node.client().history(next.get()));
+            HistoryPage page = await(client.history(next.get()));
             page.messages().forEach(message -> messages.add(Seen.of(message)));
             next = page.next();
         }
@@ -45,10 +46,9 @@ final class GrpcReads {
         return messages;
     }
 
-    static List<Seen> subscription(Node node, String channel, Position after) {
+    static List<Seen> subscription(SkeinClient client, String channel, Position after) {
         Transcript transcript = new Transcript(channel, after.serial());
-        try (Subscription ignored =
-                node.client().subscribe(channel, SubscribeOptions.fromPosition(after), transcript)) {
+        try (Subscription ignored = client.subscribe(channel, SubscribeOptions.fromPosition(after), transcript)) {
             transcript.awaitCaughtUp();
             return transcript.messages();
         }
@@ -80,11 +80,11 @@ final class GrpcReads {
         }
     }
 
-    static List<Fold.Line> folded(Node node, String channel, String user) {
+    static List<Fold.Line> folded(SkeinClient client, String channel, String user) {
         List<Fold.Line> lines = new ArrayList<>();
         for (var next = Optional.of(FoldedQuery.newest(channel).withUser(user).withLimit(PAGE_MESSAGES));
                 next.isPresent(); ) {
-            FoldedPage page = await(node.client().foldedHistory(next.get()));
+            FoldedPage page = await(client.foldedHistory(next.get()));
             lines.addAll(
                     0,
                     page.messages().stream()

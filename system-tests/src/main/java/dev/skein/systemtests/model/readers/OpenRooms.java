@@ -24,8 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rooms of client-js that stay open in a Node.js process, one for each channel with changes. Each must come to equal
- * the model's folded history. Without a built client it does nothing. Used by one thread.
+ * Rooms of client-js that stay open in a Node.js process, one for each channel with changes and without participants.
+ * Each must come to equal the model's folded history. Without a built client it does nothing. Used by one thread.
  */
 public final class OpenRooms implements AutoCloseable {
 
@@ -59,7 +59,7 @@ public final class OpenRooms implements AutoCloseable {
     /** A room is opened when its channel is first checked. */
     void check(String prefix) {
         for (String channel : clientJs.isEmpty() ? List.<String>of() : model.channels(prefix)) {
-            if (model.hasChanges(channel)) {
+            if (model.hasChanges(channel) && !model.hasParticipants(channel)) {
                 List<String> expected = new Fold(model.channel(channel), USER)
                         .lines().stream().map(OpenRooms::describe).toList();
                 eventually(() -> expectEqual("open room of " + channel, shown(channel), expected));

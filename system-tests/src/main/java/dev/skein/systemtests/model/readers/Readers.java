@@ -1,5 +1,6 @@
 package dev.skein.systemtests.model.readers;
 
+import dev.skein.systemtests.model.reference.RoomView;
 import static dev.skein.systemtests.model.nodes.Calls.await;
 import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Calls.retry;
@@ -18,24 +19,29 @@ import dev.skein.systemtests.model.nodes.Nodes;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Model;
+import dev.skein.systemtests.model.reference.RoomModel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Compares every kind of new read, at every running node, with the model. The first result must be right. */
 public final class Readers implements AutoCloseable {
 
     private final Nodes nodes;
     private final Model model;
+    private final WatchedLists lists;
     private final ExecutorService threads = Executors.newFixedThreadPool(10);
 
     public Readers(Nodes nodes, Model model) {
         this.nodes = nodes;
         this.model = model;
+        this.lists = new WatchedLists(nodes, model);
     }
 
     /** Waits until history shows the removals that happen in the background, such as retention by age. */
@@ -44,7 +50,7 @@ public final class Readers implements AutoCloseable {
                 model.channels(prefix),
                 (node, channel) -> eventually(() -> expectEqual(
                         "history of " + channel + " at " + node.site(),
-                        GrpcReads.history(node, HistoryQuery.oldestFirst(channel)),
+                        GrpcReads.history(node.client(), HistoryQuery.oldestFirst(channel)),
                         Seen.all(model.readable(channel)))));
     }
 
@@ -56,6 +62,11 @@ public final class Readers implements AutoCloseable {
         // The changes of a trimmed message follow it with the leader's next cleanup.
         changing.forEach(this::awaitRemovals);
         atEachNode(channels, this::checkChannel);
+        List<String> rooms = channels.stream().filter(model::hasParticipants).toList();
+        atEachNode(rooms, (node, room) -> users(node).forEach(user -> user.checkRoom(room)));
+        List<String> listed = rooms.stream().map(Model::namespaceOf).distinct().toList();
+        atEachNode(listed, (node, namespace) -> users(node).forEach(user -> user.checkList(namespace)));
+        listed.forEach(lists::check);
         atEachNode(channels.stream().map(Model::namespaceOf).distinct().toList(), (node, namespace) -> {
             String pattern = namespace + (node.site() == Site.EU_B ? ":room." : ":");
             compare(
@@ -75,22 +86,28 @@ public final class Readers implements AutoCloseable {
                 model.channel(channel).lastSerial());
         List<Seen> expected = Seen.all(model.readable(channel));
         long through = expected.stream().mapToLong(Seen::serial).max().orElse(0);
+        Optional<String> reader = readerOfAll(channel);
         HttpReads http = new HttpReads(
                 node,
-                nodes.token("reader"),
+                nodes.token(reader.orElse("reader")),
                 channel,
                 extent,
                 model.channel(channel).lastSerial());
         compareLive(
                 "subscription" + where,
-                () -> GrpcReads.subscription(node, channel, new Position(extent.epoch(), 0)),
+                () -> GrpcReads.subscription(node.client(), channel, new Position(extent.epoch(), 0)),
                 expected);
-        compareLive("/events" + where, http::events, expected);
-        compareLive("/poll" + where, http::poll, expected);
-        compareLive("WebSocket recovery" + where, () -> new WebSocketRead(http).read(through), expected);
-        compare("skein.history" + where, () -> new WebSocketRead(http).pages(), expected);
-        compare("history" + where, () -> GrpcReads.history(node, HistoryQuery.oldestFirst(channel)), expected);
-        compare("backward history" + where, () -> GrpcReads.history(node, HistoryQuery.newestFirst(channel)), expected);
+        if (reader.isPresent()) {
+            compareLive("/events" + where, http::events, expected);
+            compareLive("/poll" + where, http::poll, expected);
+            compareLive("WebSocket recovery" + where, () -> new WebSocketRead(http).read(through), expected);
+            compare("skein.history" + where, () -> new WebSocketRead(http).pages(), expected);
+        }
+        compare("history" + where, () -> GrpcReads.history(node.client(), HistoryQuery.oldestFirst(channel)), expected);
+        compare(
+                "backward history" + where,
+                () -> GrpcReads.history(node.client(), HistoryQuery.newestFirst(channel)),
+                expected);
         compare("server API history" + where, http::serverApi, expected);
         compare("console" + where, http::console, expected);
         compare(
@@ -100,17 +117,32 @@ public final class Readers implements AutoCloseable {
                 (long) expected.size());
     }
 
+    /** A user from whom the channel hides nothing. */
+    private Optional<String> readerOfAll(String channel) {
+        return model.hasParticipants(channel)
+                ? RoomModel.USERS.stream()
+                        .filter(user -> model.channel(channel).room().shows(user, 1))
+                        .findFirst()
+                : Optional.of("reader");
+    }
+
+    private Stream<UserReads> users(Node node) {
+        return RoomModel.USERS.stream()
+                .map(user -> new UserReads(model, node, nodes.users().at(node, user), user));
+    }
+
     private void checkFolded(Node node, String channel) {
         for (String user : Fold.USERS) {
             Fold fold = new Fold(model.channel(channel), user);
             String where = " of " + channel + " for " + user + " at " + node.site();
-            compare("folded history" + where, () -> GrpcReads.folded(node, channel, user), fold.lines());
-            Unread unread = retry(() -> await(node.client().unread(user, List.of(channel))))
+            compare("folded history" + where, () -> GrpcReads.folded(node.client(), channel, user), fold.lines());
+            // Only participants have a count, and it begins where they joined.
+List<Long> expected = model.hasParticipants(channel) ? new RoomView(fold.channel(), user).listed().map(room -> List.of(fold.read(), room.unread())).orElse(List.of(0L, 0L)) : List.of(fold.read(), fold.unread());
+Unread unread = retry(() -> await(node.client().unread(user, List.of(channel))))
                     .get(0);
             expectEqual(
                     "marker and unread count" + where,
-                    List.of(unread.read(), (long) unread.count()),
-                    List.of(fold.read(), fold.unread()));
+                    List.of(unread.read(), (long) unread.count()), expected);
         }
     }
 
@@ -118,7 +150,7 @@ public final class Readers implements AutoCloseable {
         compare(name, () -> Seen.withoutLingering(read.call(), model), expected);
     }
 
-    private static <T> void compare(String name, Callable<T> read, T expected) {
+    static <T> void compare(String name, Callable<T> read, T expected) {
         T value;
         try {
             value = retry(read);

@@ -9,9 +9,9 @@ import java.util.List;
 /** A message as a reader has received it. */
 public record Seen(String channel, long serial, String payload) {
 
-    /** The gateway sends an empty object for a change without a payload. */
+    /** The gateway sends an empty object for a change without a payload, and the fields of a room change. */
     public Seen {
-        payload = payload.isEmpty() ? "{}" : payload;
+        payload = payload.isEmpty() || payload.startsWith("{\"action\":") ? "{}" : payload;
     }
 
     public static Seen of(Message message) {

@@ -104,7 +104,8 @@ public final class Subscribers {
 
     private Optional<List<Seen>> resume(Bookmark bookmark) {
         try {
-            return Optional.of(GrpcReads.subscription(nodes.at(Site.GATEWAY), bookmark.channel, bookmark.position));
+            return Optional.of(
+                    GrpcReads.subscription(nodes.at(Site.GATEWAY).client(), bookmark.channel, bookmark.position));
         } catch (SkeinException refused) {
             if (mayRefuse(bookmark.position, refused.reason())) {
                 return Optional.empty();

@@ -25,13 +25,20 @@ public final class ChannelModel {
     /** Read markers that a later one has replaced. A node may still serve them from memory. */
     private final Set<Long> replaced = new HashSet<>();
 
+    private RoomModel room = new RoomModel();
+
+    /** It stays empty in a namespace without participants. */
+    public RoomModel room() {
+        return room;
+    }
+
     public boolean isReplacedMarker(long serial) {
         return replaced.contains(serial);
     }
 
-    void replaceMarkers(String user) {
+    void replaceMarkers(Item marker) {
         readable.forEach((serial, item) -> {
-            if (item.is(Change.Kind.READ) && item.user().equals(user)) {
+            if (item.is(Change.Kind.READ) && item.user().equals(marker.user()) && item.target() <= marker.target()) {
                 replaced.add(serial);
             }
         });
@@ -57,6 +64,7 @@ public final class ChannelModel {
     void append(long serial, Item item, Policy policy) {
         assigned.put(serial, item);
         readable.put(serial, item);
+        room.append(serial, item);
         if (item.is(Change.Kind.DELETE)) {
             delete(item.target(), item.target());
         }
@@ -82,6 +90,7 @@ public final class ChannelModel {
     }
 
     void enforce(Policy policy, int hour) {
+        room.enforce(hour);
         readable.values().removeIf(item -> item.expiryHour() <= hour);
         readable.values().removeIf(item -> policy.ageHours() > 0 && hour - item.hour() >= policy.ageHours());
         while (policy.messages() > 0
@@ -105,6 +114,19 @@ public final class ChannelModel {
         return orphans;
     }
 
+    /** Whether this channel is an earlier one with more messages, and has lost none. */
+    boolean onlyAddsTo(ChannelModel earlier) {
+        return readable.entrySet().containsAll(earlier.readable.entrySet())
+                && assigned.entrySet().containsAll(earlier.assigned.entrySet());
+    }
+
+    /** A restore that undoes removals keeps the room that it has. */
+void takeRoomOf(ChannelModel later, boolean undoRemovals) {
+if (!undoRemovals || room.settings().isEmpty()) {
+room = later.room.copy(lastSerial());
+}
+}
+
     ChannelModel copy() {
         ChannelModel copy = new ChannelModel();
         copy.assigned.putAll(assigned);
@@ -112,6 +134,7 @@ public final class ChannelModel {
         copy.latest.putAll(latest);
         copy.withdrawn.addAll(withdrawn);
         copy.replaced.addAll(replaced);
+        copy.room = room.copy(Long.MAX_VALUE);
         return copy;
     }
 }

@@ -1,6 +1,7 @@
 package dev.skein.systemtests.model.reference;
 
 import dev.skein.client.Change;
+import dev.skein.client.RoomChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -37,6 +38,10 @@ public record Item(
         return change.map(Change::kind).filter(List.of(kinds)::contains).isPresent();
     }
 
+    public Optional<RoomChange> roomChange() {
+        return change.flatMap(Change::room);
+    }
+
     public boolean isByModerator() {
         return change.map(Change::moderator).orElse(false);
     }
@@ -48,7 +53,7 @@ public record Item(
 
     /** Whether it goes when its target goes. */
     boolean followsTarget() {
-        return change.isPresent() && !is(Change.Kind.DELETE, Change.Kind.READ);
+        return change.isPresent() && !is(Change.Kind.DELETE, Change.Kind.READ, Change.Kind.ROOM);
     }
 
     public boolean hasPayload() {

@@ -59,6 +59,10 @@ public final class Model {
         return namespace(namespaceOf(channel)).changes;
     }
 
+    public boolean hasParticipants(String channel) {
+        return namespace(namespaceOf(channel)).participants;
+    }
+
     public ChannelModel channel(String name) {
         return Objects.requireNonNull(namespace(namespaceOf(name)).channels.get(name.substring(name.indexOf(':') + 1)));
     }
@@ -137,7 +141,7 @@ public final class Model {
 
     public void publish(String channel, long serial, Item item) {
         if (item.is(Change.Kind.READ) && namespace(namespaceOf(channel)).compacts) {
-            channel(channel).replaceMarkers(item.user());
+            channel(channel).replaceMarkers(item);
         }
         channel(channel).append(serial, item, namespace(namespaceOf(channel)).policy());
         enforce();
@@ -179,9 +183,14 @@ public final class Model {
         return copy;
     }
 
-    /** A restore leaves out groups whose names are taken. */
-    public void restore(Model backup, String source, String target) {
+    /** A restore leaves out groups whose names are taken. Its rooms may come from the newest increment. */
+    public void restore(Model backup, Model newest, String source, String target, boolean undoRemovals) {
         namespaces.put(target, backup.namespace(source).copy());
+        NamespaceModel later = newest.namespaces.get(source);
+if (later != null && later.identity.equals(namespace(target).identity)) {
+namespace(target).takeRoomsOf(later, undoRemovals);
+}
+namespace(target).identity = new Object();
         backup.groups.forEach((name, group) -> {
             if (group.namespace().equals(source)) {
                 groups.putIfAbsent(name, group.copyInto(target));

@@ -3,6 +3,7 @@ package dev.skein.systemtests.model.reference;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** One namespace: its settings, and its channels by their names without the namespace. */
@@ -11,9 +12,14 @@ public final class NamespaceModel {
     final Map<String, ChannelModel> channels = new TreeMap<>();
     private Policy policy = Policy.UNLIMITED;
     private boolean hasForgotten;
+
+    /** Shared with its snapshots, but not with a later namespace of its name. */
+    Object identity = new Object();
+
     boolean homeOnly;
     boolean changes;
     boolean compacts;
+    boolean participants;
 
     NamespaceModel(Collection<String> names) {
         names.forEach(name -> channels.put(name, new ChannelModel()));
@@ -38,6 +44,25 @@ public final class NamespaceModel {
         compacts = on;
     }
 
+    /** Makes its channels rooms with participants, and adds that of a direct conversation. */
+    public void addParticipants() {
+        participants = true;
+        channels.put(RoomModel.DIRECT, new ChannelModel());
+    }
+
+    /** Whether this namespace is an earlier one with more messages, and has lost none. */
+    public boolean onlyAddsTo(NamespaceModel earlier) {
+        return identity.equals(earlier.identity)
+                && policy.equals(earlier.policy)
+                && homeOnly == earlier.homeOnly
+                && channels.entrySet().stream().allMatch(each -> each.getValue()
+                        .onlyAddsTo(Objects.requireNonNull(earlier.channels.get(each.getKey()))));
+    }
+
+    void takeRoomsOf(NamespaceModel newest, boolean undoRemovals) {
+        channels.forEach((name, channel) -> channel.takeRoomOf(Objects.requireNonNull(newest.channels.get(name)), undoRemovals));
+    }
+
     void setPolicy(Policy next) {
         policy = next;
         hasForgotten |= next.forgets();
@@ -46,11 +71,13 @@ public final class NamespaceModel {
     NamespaceModel copy() {
         NamespaceModel copy = new NamespaceModel(List.of());
         channels.forEach((name, channel) -> copy.channels.put(name, channel.copy()));
+        copy.identity = identity;
         copy.policy = policy;
         copy.hasForgotten = hasForgotten;
         copy.homeOnly = homeOnly;
         copy.changes = changes;
         copy.compacts = compacts;
+        copy.participants = participants;
         return copy;
     }
 }

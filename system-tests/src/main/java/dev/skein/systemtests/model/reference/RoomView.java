@@ -1,0 +1,78 @@
+package dev.skein.systemtests.model.reference;
+
+import dev.skein.client.RoomRole;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What one user is shown of a room with participants. */
+public record RoomView(ChannelModel channel, String user) {
+
+    /** A participant. */
+    public record Person(String user, RoomRole role, long joinedSerial, boolean muted, long read) {}
+
+    /** A room's description. */
+    public record Described(
+            RoomModel.Settings settings, int participants, Optional<Person> own, Optional<String> directWith) {}
+
+    /** A room in the user's list. The last message is its serial and text. */
+    public record Listed(Described room, Optional<String> lastMessage, long unread, boolean markedUnread) {}
+
+    public boolean takesPart() {
+        return room().seats().containsKey(user);
+    }
+
+    /** The changes of hidden messages are hidden too. */
+    public boolean shows(long serial, Item item) {
+        return room().shows(user, serial) && (item.target() == 0 || room().shows(user, item.target()));
+    }
+
+    public List<Fold.Line> lines() {
+        return new Fold(channel, user)
+                .lines().stream()
+                        .filter(line -> room().shows(user, line.serial()))
+                        .toList();
+    }
+
+    public List<Person> participants() {
+        List<Person> all = new ArrayList<>();
+        room().seats()
+                .forEach((name, seat) -> all.add(new Person(
+                        name, seat.role(), seat.joinedSerial(), room().isMuted(name), new Fold(channel, name).read())));
+        return all;
+    }
+
+    /** Empty if the user may not know of the room. */
+    public Optional<Described> described() {
+        return room().settings()
+                .filter(settings ->
+                        takesPart() || (settings.open() && !room().banned().contains(user)))
+                .map(settings -> new Described(
+                        settings,
+                        room().seats().size(),
+                        participants().stream()
+                                .filter(each -> each.user.equals(user))
+                                .findAny(),
+                        room().seats().keySet().stream()
+                                .filter(each -> settings.direct() && !each.equals(user))
+                                .findAny()));
+    }
+
+    /** Empty unless the user takes part. */
+    public Optional<Listed> listed() {
+        return described()
+                .flatMap(described -> described.own.map(own -> new Listed(
+                        described,
+                        lines().stream().reduce((older, newer) -> newer).map(line -> line.serial() + " " + line.text()),
+                        lines().stream()
+                                .filter(line -> line.serial() > own.read
+                                        && line.serial() >= own.joinedSerial
+                                        && !line.author().equals(user))
+                                .count(),
+                        room().isMarkedUnread(user))));
+    }
+
+    private RoomModel room() {
+        return channel.room();
+    }
+}
