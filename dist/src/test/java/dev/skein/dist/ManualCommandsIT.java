@@ -83,6 +83,10 @@ class ManualCommandsIT {
         // The pages use the default ports. Their commands must never reach a node that somebody else runs there.
         eventually(() -> assertTrue(
                 Ports.isFree(7200, 22), "ports 7200 to 7221: in use (expected: no skein dev or local cluster)"));
+        runBlocks(page);
+    }
+
+    private void runBlocks(String page) throws IOException {
         List<CommandBlock> blocks = CommandBlock.parse(Files.readAllLines(Path.of("..", page))).stream()
                 .filter(block -> block.marker("skip").isEmpty())
                 .toList();
@@ -102,6 +106,14 @@ class ManualCommandsIT {
         theCommandsWork("docs/tutorial-chat.md");
 
         BrowserScript.run(installation, "tutorial-page.js");
+    }
+
+    @Test
+    void privateRoomsAndTheRecipesThatBuildOnThemWork() throws IOException {
+        assumeTrue(installation.run(0, "command -v npm || true").contains("npm"), "npm is not on the PATH");
+        theCommandsWork("docs/private-rooms.md");
+
+        runBlocks("docs/recipes.md");
     }
 
     private void run(CommandBlock block) throws IOException {
