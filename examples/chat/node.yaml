@@ -1,6 +1,6 @@
 # What the chat needs in the `node:` part of every Skein node.
 access:
-  # With `holders: users`, private rooms and the hook also apply at the gRPC port.
+  # With `holders: users`, participants and the hook also apply at the gRPC port.
   tokens: {secret: '${SKEIN_TOKEN_SECRET}', audience: skein, holders: users}
   apiKeys:
     - {name: operator, key: '${SKEIN_OPERATOR_KEY}', clientPort: true}

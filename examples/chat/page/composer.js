@@ -9,6 +9,12 @@ import { focusNewest } from './selection.js';
 /** Safari ends a composition before the keydown of its last key, which then has only this code to show for it. */
 const IME_KEY_CODE = 229;
 
+const REASONS = {
+  [ErrorCode.versionConflict]: 'The message was changed on another device.',
+  [ErrorCode.muted]: 'A moderator has muted you in this room.',
+  [ErrorCode.notParticipant]: 'You are no longer in this room.',
+};
+
 const input = byId('text');
 /** The current room's unsent `text`. While a message is being edited, `editing` has that `message` and its `text`. */
 let shown;
@@ -47,6 +53,12 @@ export function composeIn({ room, typing, draft }, redraw) {
   };
 }
 
+export function stopComposing() {
+  shown = { text: '' };
+  draw();
+  input.disabled = byId('send').disabled = true;
+}
+
 function draw() {
   const { text } = shown.editing ?? shown;
   if (input.value !== text) input.value = text;
@@ -55,7 +67,7 @@ function draw() {
 }
 
 function failed(error, draft, { text }) {
-  showError(error.code === ErrorCode.versionConflict ? new Error('The message was changed on another device.') : error);
+  showError({ message: REASONS[error.code] ?? error.message, outcomeUnknown: error.outcomeUnknown });
   draft.text ||= text;
   draw();
 }

@@ -7,6 +7,15 @@ export function element(tag, properties, ...children) {
   return node;
 }
 
+/** Moves only what is out of place, and keeps the focus on an element that it moves. */
+export function setChildren(parent, wanted, remove = (child) => child.remove()) {
+  const kept = new Set(wanted);
+  [...parent.children].filter((child) => !kept.has(child)).forEach((child) => remove(child));
+  const focused = document.activeElement;
+  wanted.forEach((child, i) => parent.children[i] === child || parent.insertBefore(child, parent.children[i] ?? null));
+  if (focused !== document.activeElement) focused.focus({ preventScroll: true });
+}
+
 export function showError({ message, outcomeUnknown }) {
   const textContent = outcomeUnknown ? `This may or may not have been sent: ${message}` : message;
   Object.assign(byId('error'), { textContent, hidden: false, onclick: hideError });

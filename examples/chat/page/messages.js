@@ -1,5 +1,5 @@
 // Draws a room's messages.
-import { byId, element } from './dom.js';
+import { byId, element, setChildren } from './dom.js';
 import { Row, textOf } from './row.js';
 import { removeItem, updateTabStop } from './selection.js';
 
@@ -16,20 +16,18 @@ export function scrollToEnd() {
 }
 
 /** Stays at the end, or else keeps the first visible message where it is. */
-export function drawMessages(room, pending, profile, edit) {
+export function drawMessages(room, pending, { user, moderates } = {}, edit) {
   const [list, scroller] = [byId('messages'), byId('scroller')];
   const anchor = !isAtEnd() && [...list.children].find((row) => row.offsetTop >= scroller.scrollTop);
   const [wasAtEnd, anchorTop] = [isAtEnd(), anchor?.offsetTop];
 
   rows = new Map(room.messages.map((message) => {
     const known = rows.get(message.serial);
-    const row = known?.room === room ? known : new Row(room, profile, edit);
-    row.show(message);
+    const row = known?.room === room ? known : new Row(room, user, edit);
+    row.show(message, moderates);
     return [message.serial, row];
   }));
-  const wanted = new Set([...rows.values()].map(({ item }) => item));
-  [...list.children].filter((each) => !wanted.has(each)).forEach(removeItem);
-  [...wanted].forEach((each, i) => list.children[i] === each || list.insertBefore(each, list.children[i] ?? null));
+  setChildren(list, [...rows.values()].map(({ item }) => item), removeItem);
   updateTabStop();
   byId('pending').replaceChildren(...pending.map((message) => element('li', {}, textOf(message))));
   byId('older').hidden = !room.hasOlder;

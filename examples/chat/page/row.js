@@ -26,13 +26,14 @@ export class Row {
   item = element('li', { tabIndex: -1 }, this.#author, this.#time, this.#note, this.#text, this.#totals,
     element('div', { className: 'actions' }, ...this.#choices, this.#edit, this.#delete));
 
-  constructor(room, profile, edit) {
-    Object.assign(this, { room, profile });
+  constructor(room, user, edit) {
+    Object.assign(this, { room, user });
     this.#edit.onclick = () => edit(this.#message);
     this.#delete.onclick = () => room.delete(this.#message.serial, { moderator: !this.#own }).catch(showError);
   }
 
-  show(message) {
+  show(message, moderates) {
+    this.#delete.hidden = !moderates && message.author?.user !== this.user;
     // The client replaces a message when it changes.
     if (message === this.#message) return;
     this.#message = message;
@@ -45,13 +46,12 @@ export class Row {
     this.#text.textContent = textOf(message);
     this.#text.classList.toggle('streaming', Boolean(data?.streaming));
     this.#edit.hidden = !this.#own;
-    this.#delete.hidden = !this.#own && !this.profile.moderator;
     this.#choices.forEach((choice) => (choice.ariaPressed = this.#hasReacted(choice.value)));
     this.#showTotals(reactions);
   }
 
   get #own() {
-    return this.#message.author?.user === this.profile.user;
+    return this.#message.author?.user === this.user;
   }
 
   #hasReacted(reaction) {

@@ -1,12 +1,12 @@
-// The publish hook. The gateway asks it about every message, edit and reaction of a user, and stores what it returns.
+// The publish hook. The gateway asks it about every message and change of a user, and stores what it returns.
 // It has no side effects, so it need not authenticate the gateway. One that has some should check `staticHeaders`.
-import { REACTIONS, TEXT_LENGTH_MAX } from '../rules.js';
+import { NAME, nameOf, REACTIONS, TEXT_LENGTH_MAX } from '../rules.js';
 
 /** Codes from 400 to 1999 belong to the application, and reach the browser with their text. */
 const refusal = (message) => ({ error: { code: 1_000, message } });
 const approval = (data) => ({ result: { data } });
 
-export function review({ data, change, ephemeral }) {
+export function review({ channel, data, change, ephemeral }) {
   if (ephemeral) return approval({ typing: true });
   switch (change?.kind) {
     case undefined:
@@ -16,9 +16,17 @@ export function review({ data, change, ephemeral }) {
       return refusal('Only the bot can append.');
     case 'react':
       return REACTIONS.includes(change.reaction) ? approval() : refusal('This reaction is not available.');
+    case 'room':
+      return reviewRoom(channel, change.room);
     default:
       return approval();
   }
+}
+
+/** Skein checks the user's role. */
+function reviewRoom(channel, { action, user }) {
+  const name = action === 'create' ? nameOf(channel) : user;
+  return name === undefined || NAME.test(name) ? approval() : refusal('A name has 1 to 24 letters or digits.');
 }
 
 function reviewText(text) {

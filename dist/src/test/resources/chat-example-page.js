@@ -12,12 +12,19 @@ run(async () => {
     await wait(user, 'document.activeElement.id === "name"');
     await type(user, `${user}\n`);
     await wait(user, 'document.activeElement.id === "text"');
-    await reach(user, 'Shift+Tab', '[href$=staff]');
-    await press(user, 'Enter');
-    await wait(user, 'document.activeElement.id === "text"');
   }
+  await reach('ann', 'Shift+Tab', '#create');
+  await type('ann', '\nstaff\t \n');
+  await wait('ann', 'document.querySelector("#title").textContent === "# staff"');
+  await reach('ann', 'Tab', '#invitee');
+  await type('ann', 'bob\n');
+  await reach('ann', 'Shift+Tab', '#text');
+  await sees('bob', 'staff');
+  await reach('bob', 'Shift+Tab', '[href$=staff]');
+  await press('bob', 'Enter');
+  await wait('bob', 'document.activeElement.id === "text"');
   await type('ann', 'What the heck\n');
-  await sees('bob', 'What the ****');
+  await wait('bob', 'document.querySelector("#messages").innerText.includes("What the ****")');
   await press('bob', 'ArrowUp', 'Tab', 'Enter', 'Escape');
   await sees('ann', '👍 1');
   await type('bob', '@bot count to 3\n');

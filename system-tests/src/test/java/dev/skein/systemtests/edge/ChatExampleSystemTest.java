@@ -13,6 +13,7 @@ import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
+import dev.skein.client.RoomChange;
 import dev.skein.local.launch.PlaceName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -180,18 +181,20 @@ class ChatExampleSystemTest {
 
     @Test
     void aPrivateRoomHasBadgesScrollBackTypingAndModeration() throws IOException {
+        chat.operator.rooms().forUser("ann").change("chat:staff", RoomChange.create()).join();
+        chat.operator.rooms().change("chat:staff", RoomChange.add("bob")).join();
         chat.operator
                 .publish(
-                        "chat:$staff",
+                        "chat:staff",
                         IntStream.range(0, 120)
                                 .mapToObj(i -> OutgoingMessage.of("{\"text\": \"Build " + i + " passed.\"}")
                                         .withUser("ci"))
                                 .toList(),
                         PublishOptions.defaults())
                 .join();
-        String badge = "document.querySelector('[href$=staff] .badge').textContent";
+        String badge = "document.querySelector('[href$=staff] .badge')?.textContent";
         Page ann = signIn("ann", "ap", "staff", 1_200).await("transcript().length === 50");
-        Page otherDevice = signIn("bob", "ap", "general", 900).await(badge + " === '120'");
+        Page otherDevice = signIn("bob", "ap", "general", 900).await(badge + " === '100+'");
         Page bob = signIn("bob", "eu", "staff", 375);
         otherDevice.await(badge + " === ''");
 
@@ -216,16 +219,78 @@ class ChatExampleSystemTest {
                 assertEquals(120, transcript(bob.wheel("#scroller", -10_000)).size()));
         // Tab does not stop at each of the messages on its way.
         ann.tabBackTo("[href$=general]").tabTo("#text");
-        assertEquals(chat.folded("chat:$staff"), transcript(bob));
+        assertEquals(chat.folded("chat:staff"), transcript(bob));
         List.of(ann, bob).forEach(Page::assertNoProblems);
+    }
 
-        Page eve = signIn("eve", "ap", "staff", 900);
-        assertEquals(
-                403,
-                eve.evaluate(
-                                "fetch('/token', {method: 'POST', body: JSON.stringify({channel: 'chat:$staff'}),"
-                                        + " headers: {authorization: 'Bearer ' + sessionStorage.session}}).then((it) => it.status)")
-                        .asInt());
+    @Test
+    void anOwnerInvitesAUserOfAnotherRegionAndRemovesThemWhileARegionIsDown() throws IOException {
+        Page ida = signIn("ida", "us", "general", 1_100);
+        Page jon = signIn("jon", "eu", "general", 1_100);
+        ida.click("#create").type("plans").click("#private").click("#confirm");
+        ida.await(text("#title", "# plans")).awaitFocus("#text").type("<b>Friday</b>\n");
+        ida.await("shows('Friday')").fill("#invitee", "jon").press("Enter");
+        jon.await(text("#rooms a", "# plansprivateida: <b>Friday</b>"));
+        ida.fill("#text", "At noon\n");
+        jon.await(text("#rooms .badge", "1")).click("#rooms a").await("shows('ida At noon')");
+        jon.type("Agreed\n").await("!document.querySelector('#participants button')");
+        ida.await("shows('jon Agreed')");
+
+        chat.cluster.kill(PlaceName.region("us"));
+        try {
+            awaitRegion(ida, "eu|ap");
+            ida.click("[aria-label='Remove jon']").await(text("#participants", "idaowner"));
+            ida.fill("#text", "Without Jon\n").await(text("#rooms .last", "ida: Without Jon"));
+
+            jon.await(text("#notice:not([hidden])", "You are not in this room."));
+            jon.await("!document.querySelector('[href$=plans]') && document.querySelector('#text').disabled");
+            assertEquals(List.of(), transcript(jon));
+            jon.reload().await(text("#notice:not([hidden])", "You are not in this room."));
+        } finally {
+            chat.cluster.restore(PlaceName.region("us"));
+        }
+
+        ida.fill("#invitee", "jon\n");
+        jon.await(text(NEWEST + " .text", "Without Jon"));
+        assertEquals("[]", ida.evaluate("errors").toString());
+        List.of(ida, jon).forEach(Page::assertNoProblems);
+    }
+
+    @Test
+    void aModeratorMutesAndBansAMemberOfAnOpenRoom() throws IOException {
+        Page kay = signIn("kay", "ap", "general", 1_100);
+        Page lou = signIn("lou", "eu", "general", 1_100);
+        Page max = signIn("max", "ap", "general", 1_100);
+        kay.click("#create").type("games\n").await(text("#title", "# games"));
+        List.of(lou, max).forEach(page -> page.click("#join").type("games\n").await(text("#title", "# games")));
+        kay.click("[aria-label='Promote lou']");
+
+        lou.click("[aria-label='Mute max']").await("!document.querySelector('[aria-label$=kay]')");
+        max.await(text("#participants li:last-child", "maxmuted")).say("Hello");
+        max.await(text("#error", "A moderator has muted you in this room."));
+        lou.click("[aria-label='Ban max']");
+        max.await("!document.querySelector('#notice').hidden").click("#join").type("games\n");
+        max.await(text("#problem", "That name is taken, or you are banned there."));
+        lou.click("[aria-label='Unban max']").await("!document.querySelector('.unban')");
+
+        max.press("Enter").await(text("#people:not([hidden]) h2", "# games"));
+        List.of(kay, lou, max).forEach(Page::assertNoProblems);
+    }
+
+    @Test
+    void aDirectMessageComesFirstInTheSidebarAndCanBeMarkedUnread() throws IOException {
+        Page ned = signIn("ned", "ap", "general", 1_100);
+        Page oda = signIn("oda", "eu", "general", 1_100);
+
+        ned.click("#direct").type("oda\n").await(text("#title", "@ oda")).type("Psst\n");
+
+        oda.await(text("#rooms a", "@ ned1ned: Psst")).click("#rooms a").await("shows('ned Psst')");
+        String channel = "chat:" + oda.evaluate("location.hash.slice(1)").asText();
+        eventually(() -> assertEquals(
+                0, chat.operator.unread("oda", List.of(channel)).join().get(0).count()));
+        oda.click("#mark-unread").await(text("#rooms .badge", "new"));
+        oda.click("[href$=general]").click("#rooms a").await(text("#rooms .badge", ""));
+        List.of(ned, oda).forEach(Page::assertNoProblems);
     }
 
     private static Page signIn(String user, String region, String room, int width) throws IOException {
@@ -239,7 +304,14 @@ class ChatExampleSystemTest {
     }
 
     private static Page changeRoom(Page page, String room) {
-        return page.tabBackTo("[href$=" + room + "]").press("Enter").awaitFocus("#text");
+        String link = "[href$=" + room + "]";
+        page.await("!!document.querySelector('" + link + "')");
+        return page.tabBackTo(link).press("Enter").awaitFocus("#text");
+    }
+
+    /** Whether the first such element has exactly this text. */
+    private static String text(String selector, String text) {
+        return "document.querySelector('" + selector + "')?.textContent === '" + text + "'";
     }
 
     private static String draft(String text) {
@@ -247,7 +319,7 @@ class ChatExampleSystemTest {
     }
 
     private static String note(String text) {
-        return "document.querySelector('" + NEWEST + " small').textContent === '" + text + "'";
+        return text(NEWEST + " small", text);
     }
 
     private static void awaitRegion(Page page, String regions) {
