@@ -92,13 +92,18 @@ export class RoomList<T = unknown, D = unknown> {
     this.#end(new SkeinError(ErrorCode.closed, 'the list is closed'));
   }
 
+  /** While a page is on its way, the list keeps its snapshot rather than shrink and grow again. */
   #show(known: KnownRooms): void {
     const shown = this.#snapshot;
     const rooms = known.rooms.slice(0, this.#size) as ListedRoom<T, D>[];
     const hasMore = known.hasMore || known.rooms.length > rooms.length;
     const isShown = rooms.length === shown.rooms.length && rooms.every((room, i) => room === shown.rooms[i]);
-    this.#waiting = false;
-    this.#filled.resolve(undefined);
+    if (!known.hasMore || rooms.length === this.#size) {
+      this.#waiting = false;
+      this.#filled.resolve(undefined);
+    } else if (shown.loading || rooms.length < shown.rooms.length) {
+      return;
+    }
     if (shown.loading || !isShown || hasMore !== shown.hasMore || known.partial !== shown.partial) {
       this.#snapshot = { rooms: isShown ? shown.rooms : rooms, loading: false, hasMore, partial: known.partial };
       notify(this.options.onUpdate, this.#snapshot);

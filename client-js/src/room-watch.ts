@@ -19,7 +19,6 @@ interface Push extends WireRoomPage {
 export interface WatchListener {
   /** How many rooms it wants. */
   size(): number;
-  /** Called only when the rooms are enough for it, or are all. */
   show(known: KnownRooms): void;
   end(error: SkeinError): void;
 }
@@ -75,14 +74,13 @@ export class RoomWatch {
     [...this.#listeners].forEach((listener) => listener.end(error));
   }
 
-  /** Shows the rooms to each list that they fill. The others keep what they show until the next pages are there. */
+  /** Offers the known rooms to each list, and reads a page if one needs more. */
   refresh(): void {
     const table = this.#table;
     if (table) {
       const { known } = table;
-      const fills = (size: number) => !known.hasMore || known.rooms.length >= size;
-      this.#listeners.forEach((listener) => fills(listener.size()) && listener.show(known));
-      if (!fills(this.#size)) {
+      this.#listeners.forEach((listener) => listener.show(known));
+      if (known.hasMore && known.rooms.length < this.#size) {
         void this.#loadPage(table, this.#size - known.rooms.length);
       } else if (!known.partial) {
         this.#failures = 0;

@@ -27,13 +27,13 @@ async function open(t) {
 test('what the watch has said outranks a page, and waits for the rooms before it', async (t) => {
   const { list, push, page, shown } = await open(t);
   void list.loadMore();
-  push({ rooms: rooms('dz', 1), removed: ['c'] });
-  assert.equal(shown(), 'ab');
+  push({ rooms: rooms('bdz', 1), removed: ['c'] });
+  assert.equal(shown(), 'ab1');
 
   await page({ rooms: rooms('cd'), next: 'd' });
   await page({ rooms: rooms('e'), next: 'e' });
 
-  assert.equal(shown(), 'abd1e');
+  assert.equal(shown(), 'ab1d1e');
 });
 
 test('a page from before a reset and a push of an earlier watch are dropped', async (t) => {
