@@ -28,6 +28,7 @@ import dev.skein.cli.output.OutputException;
 import dev.skein.cli.output.StandardOutput;
 import dev.skein.cli.recovery.RecoverCommand;
 import dev.skein.cli.replay.ReplayCommand;
+import dev.skein.cli.rooms.RoomsCommand;
 import dev.skein.cli.token.TokenCommand;
 import dev.skein.core.SoftwareVersion;
 import java.io.PrintWriter;
@@ -120,6 +121,7 @@ public final class SkeinCli implements Runnable {
                         ConsumeCommand.class,
                         HistoryCommand.class,
                         ChannelsCommand.class,
+                        RoomsCommand.class,
                         DeleteCommand.class,
                         PurgeCommand.class,
                         EraseUserCommand.class,

@@ -1,6 +1,7 @@
 package dev.skein.cli.output;
 
 import dev.skein.client.CaughtUp;
+import dev.skein.client.Change;
 import dev.skein.client.Closed;
 import dev.skein.client.Gap;
 import dev.skein.client.Header;
@@ -64,18 +65,7 @@ public final class Json {
                 "messageId", message.messageId().orElse(null),
                 "headers", headers);
         message.key().ifPresent(key -> json.put("key", key));
-        message.change()
-                .ifPresent(change -> json.put(
-                        "change",
-                        of(
-                                "kind",
-                                change.kind().name().toLowerCase(Locale.ROOT),
-                                "target",
-                                change.target(),
-                                "reaction",
-                                change.reaction().isEmpty() ? null : change.reaction(),
-                                "moderator",
-                                change.moderator())));
+        message.change().ifPresent(change -> json.put("change", change(change)));
         message.author()
                 .ifPresent(author -> json.put(
                         "author",
@@ -97,6 +87,16 @@ public final class Json {
                             .toList());
         }
         return withBytes(json, message.payload());
+    }
+
+    private static Map<String, Object> change(Change change) {
+        Map<String, Object> json = of(
+                "kind", change.kind().name().toLowerCase(Locale.ROOT),
+                "target", change.target(),
+                "reaction", change.reaction().isEmpty() ? null : change.reaction(),
+                "moderator", change.moderator());
+        change.room().ifPresent(room -> json.put("room", RoomChangeFormat.json(room)));
+        return json;
     }
 
     /** Adds {@code text}. If the bytes are not UTF-8, that is null and {@code base64} has them. */

@@ -123,12 +123,18 @@ public final class MessageFormat {
         } else {
             output.line(
                     prefix + message.serial() + (message.ephemeral() ? "~ " : "  ") + message.time() + "  "
-                            + message.change().map(MessageFormat::label).orElse(""),
+                            + message.change()
+                                    .map(change -> label(change, author(message)))
+                                    .orElse(""),
                     payload);
         }
     }
 
-    private static String label(Change change) {
+    private static String label(Change change, String author) {
+        if (change.room().isPresent()) {
+            String by = author.isEmpty() ? "" : " by " + Printable.escape(author);
+            return "[room " + RoomChangeFormat.text(change.room().get()) + by + "]";
+        }
         return "["
                 + (change.kind().name().toLowerCase(Locale.ROOT) + " " + change.target() + " "
                                 + Printable.escape(change.reaction()))
@@ -138,8 +144,35 @@ public final class MessageFormat {
 
     /** Prints a message with its changes applied. */
     public void printFolded(Output output, FoldedMessage folded) {
+        if (output.json()) {
+            output.print(json(folded), "");
+            return;
+        }
+        printMessage(output, "", whole(folded));
+        String author = author(folded.message());
+        folded.editor()
+                .filter(editor -> !raw && !editor.equals(author))
+                .ifPresent(editor ->
+                        output.line("   edited by: " + (editor.isEmpty() ? "(a service)" : Printable.escape(editor))));
+        if (!raw && !folded.reactions().isEmpty()) {
+            output.line("   reactions: " + Printable.escape(reactions(folded).toString()));
+        }
+    }
+
+    /** A message with its changes applied. */
+    public static Map<String, Object> json(FoldedMessage folded) {
+        Map<String, Object> json = Json.message(whole(folded));
+        json.putAll(Json.of(
+                "version", folded.version(),
+                "edited", folded.edited().map(Instant::toString).orElse(null),
+                "editor", folded.editor().orElse(null),
+                "reactions", reactions(folded)));
+        return json;
+    }
+
+    private static Message whole(FoldedMessage folded) {
         Message message = folded.message();
-        Message whole = new Message(
+        return new Message(
                 message.channel(),
                 message.position(),
                 message.shardSerial(),
@@ -153,30 +186,15 @@ public final class MessageFormat {
                 message.key(),
                 Optional.empty(),
                 message.author());
+    }
+
+    private static Map<String, Long> reactions(FoldedMessage folded) {
         Map<String, Long> reactions = new LinkedHashMap<>();
         folded.reactions().forEach(total -> reactions.put(total.reaction(), total.count()));
-        if (output.json()) {
-            Map<String, Object> json = Json.message(whole);
-            json.putAll(Json.of(
-                    "version",
-                    folded.version(),
-                    "edited",
-                    folded.edited().map(Instant::toString).orElse(null),
-                    "editor",
-                    folded.editor().orElse(null),
-                    "reactions",
-                    reactions));
-            output.print(json, "");
-            return;
-        }
-        printMessage(output, "", whole);
-        String author = message.author().map(Author::user).orElse("");
-        folded.editor()
-                .filter(editor -> !raw && !editor.equals(author))
-                .ifPresent(editor ->
-                        output.line("   edited by: " + (editor.isEmpty() ? "(a service)" : Printable.escape(editor))));
-        if (!raw && !reactions.isEmpty()) {
-            output.line("   reactions: " + Printable.escape(reactions.toString()));
-        }
+        return reactions;
+    }
+
+    private static String author(Message message) {
+        return message.author().map(Author::user).orElse("");
     }
 }
