@@ -47,6 +47,26 @@ export async function call(name, request = {}) {
   return (await post(name, request, () => AbortSignal.timeout(TIMEOUT_MS))).json();
 }
 
+function randomId() {
+  const random = [...crypto.getRandomValues(new Uint8Array(12))];
+  return `console-${random.map((byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+}
+
+// Sends writes of one kind. After a failure the same request keeps its id, so that a retry cannot store it twice.
+export class Sender {
+  constructor(name) {
+    this.name = name;
+  }
+
+  async send(request) {
+    const content = JSON.stringify(request);
+    this.attempt = this.attempt?.content === content ? this.attempt : { content, id: randomId() };
+    const result = await call(this.name, { ...request, id: this.attempt.id });
+    this.attempt = null;
+    return result;
+  }
+}
+
 // Passes each event to the listener, until the stream ends or `stop` aborts it. Throws if the node is silent.
 export async function stream(name, request, stop, listener) {
   let connection;

@@ -22,6 +22,12 @@ export function svg(tag, attributes = {}, ...children) {
   return fill(document.createElementNS(SVG, tag), attributes, children);
 }
 
+export function button(label, name, action) {
+  const node = el('button', { class: 'button small', type: 'button', 'data-action': name }, label);
+  node.onclick = action;
+  return node;
+}
+
 export function byId(id) {
   return document.getElementById(id);
 }

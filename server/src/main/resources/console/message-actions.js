@@ -1,13 +1,8 @@
 // The form that publishes.
 
-import { call, explain, Refusal } from './api.js';
+import { explain, Refusal, Sender } from './api.js';
 import { byId } from './dom.js';
 import { showText } from './text.js';
-
-function randomId() {
-  const random = [...crypto.getRandomValues(new Uint8Array(12))];
-  return `console-${random.map((byte) => byte.toString(16).padStart(2, '0')).join('')}`;
-}
 
 function parseHeaders(text) {
   return text.split('\n').filter((line) => line.trim()).map((line) => {
@@ -22,6 +17,7 @@ function parseHeaders(text) {
 export class PublishForm {
   constructor(published) {
     this.published = published;
+    this.sender = new Sender('publish');
     byId('publish-form').onsubmit = (event) => {
       event.preventDefault();
       this.submit();
@@ -39,11 +35,7 @@ export class PublishForm {
     try {
       const headers = parseHeaders(byId('headers').value);
       const message = { channel, payload: byId('payload').value, key: byId('key').value, headers };
-      // After a failure the same message keeps its id, so that sending it again cannot store it twice.
-      const content = JSON.stringify(message);
-      this.attempt = this.attempt?.content === content ? this.attempt : { content, id: randomId() };
-      const { serial } = await call('publish', { ...message, id: this.attempt.id });
-      this.attempt = null;
+      const { serial } = await this.sender.send(message);
       byId('payload').value = '';
       this.report(`Published to ${channel} as #${serial}.`, 'quiet');
       this.published(channel);

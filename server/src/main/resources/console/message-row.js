@@ -1,6 +1,6 @@
-// One row of the message browser: a message, or a gap.
+// One row of the message browser: a message, a gap, or a message with its changes applied.
 
-import { bytes, duration, el } from './dom.js';
+import { button, bytes, count, duration, el, utc } from './dom.js';
 import { hexDump, untrusted } from './text.js';
 
 const AUTHOR_HEADER = 'skein-edge-info';
@@ -10,6 +10,7 @@ const GAPS = {
   expired: 'expired',
   deleted: 'deleted',
   superseded: 'superseded by a later message with the same key',
+  before_join: 'from before this user joined the room',
   skipped: 'skipped by the live tail, which shows at most 200 messages a second',
 };
 
@@ -30,9 +31,24 @@ function shown({ text, hex, truncated }) {
   return `${text ?? `0x${hex}`}${truncated ? '…' : ''}`;
 }
 
-function fields({ id, key, ttlMs, author, change, headers }) {
+function roomChange({ action, user, role, muteMs, open, hideHistory, description }) {
+  return [
+    action.replace('_', ' '),
+    user,
+    role && `as ${role}`,
+    action === 'mute' && (muteMs ? `for ${duration(muteMs)}` : 'off'),
+    ...Object.entries({ open, 'hide history': hideHistory, description })
+      .map(([name, value]) => value !== null && `· ${name}: ${value}`),
+  ].filter(Boolean).join(' ');
+}
+
+function fields({ id, key, ttlMs, author, change, headers, editedMs, editor, appends, reactions }) {
   return el('dl', {}, ...[
-    change && field(change.kind, `${change.target} ${change.reaction}`.trim()),
+    change && field(change.kind, change.room ? roomChange(change.room) : `${change.target} ${change.reaction}`.trim()),
+    editedMs && field('edited', utc(editedMs)),
+    editor && field('editor', editor),
+    appends && field('appended', count(appends, 'part')),
+    reactions?.length && field('reactions', reactions.map((each) => `${each.reaction} ${each.count}`).join(', ')),
     author && field('user', author.user || '(guest)'),
     author?.client && field('client', author.client),
     author?.info.bytes && field('info', shown(author.info)),
@@ -43,10 +59,21 @@ function fields({ id, key, ttlMs, author, change, headers }) {
   ].filter(Boolean).flat());
 }
 
-function button(label, name, action) {
-  const node = el('button', { class: 'button small', type: 'button', 'data-action': name }, label);
-  node.onclick = action;
-  return node;
+function message(row, attributes, tools) {
+  const { payload, ephemeral, serial } = row;
+  const binary = payload.text === undefined;
+  return el('li', attributes,
+    el('p', { class: 'about quiet' },
+      el('b', {}, ephemeral ? `after #${serial}` : `#${serial}`), time(row.timeMs),
+      el('span', {}, bytes(payload.bytes)),
+      ephemeral && el('span', { class: 'badge' }, 'ephemeral'),
+      binary && el('span', { class: 'badge' }, 'binary'),
+      payload.truncated && el('span', { class: 'badge' }, 'shortened'),
+      tools),
+    payload.bytes > 0
+      && el('pre', { class: binary ? 'payload hex' : 'payload' },
+        binary ? hexDump(payload.hex) : untrusted(payload.text)),
+    fields(row));
 }
 
 // `actions` has `expand` and `remove`, which take the row.
@@ -54,21 +81,12 @@ export function messageRow(row, actions) {
   if (row.gap) {
     return el('li', { class: 'gap quiet', 'data-gap': row.gap }, el('b', {}, serials(row)), GAPS[row.gap] ?? row.gap);
   }
-  const { payload, ephemeral, serial } = row;
-  const binary = payload.text === undefined;
-  return el('li', { 'data-serial': !ephemeral && serial },
-    el('p', { class: 'about quiet' },
-      el('b', {}, ephemeral ? `after #${serial}` : `#${serial}`), time(row.timeMs),
-      el('span', {}, bytes(payload.bytes)),
-      ephemeral && el('span', { class: 'badge' }, 'ephemeral'),
-      binary && el('span', { class: 'badge' }, 'binary'),
-      payload.truncated && el('span', { class: 'badge' }, 'shortened'),
-      !ephemeral && el('span', { class: 'tools' },
-        [payload, ...row.headers].some((part) => part.truncated)
-          && button('Show all', 'expand', () => actions.expand(row)),
-        button('Delete', 'delete', () => actions.remove(row)))),
-    payload.bytes > 0
-      && el('pre', { class: binary ? 'payload hex' : 'payload' },
-        binary ? hexDump(payload.hex) : untrusted(payload.text)),
-    fields(row));
+  return message(row, { 'data-serial': !row.ephemeral && row.serial }, !row.ephemeral && el('span', { class: 'tools' },
+    [row.payload, ...row.headers].some((part) => part.truncated)
+      && button('Show all', 'expand', () => actions.expand(row)),
+    button('Delete', 'delete', () => actions.remove(row))));
+}
+
+export function foldedRow(row) {
+  return message(row, { 'data-folded': row.serial });
 }

@@ -45,6 +45,7 @@ function sections({ retention, backupMs, ...settings }) {
       'deduplication window': exactly(settings.dedupWindowMs),
       'edits and reactions': onOff(settings.changes),
       presence: onOff(settings.presence),
+      participants: onOff(settings.rooms.participants),
     },
     'Rules for users': { subscribe: 'anyone', publish: 'anyone', history: 'anyone', ...settings.edge },
   };

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.AuditGrpc;
@@ -77,7 +78,8 @@ class ConsoleApiIT {
         Path root = Files.writeString(directory.resolve("root"), ROOT);
         String options = "  access: {rootKey: " + root + "}\n"
                 + "  edge: {listen: \"127.0.0.1:0\", origins: [\"https://app.example\"]}\n";
-        String namespaces = "[{name: chat, shards: 3, regions: [us, eu, ap]}]";
+        String namespaces = "[{name: chat, shards: 3, regions: [us, eu, ap]},"
+                + " {name: teams, shards: 1, regions: [us, eu, ap], changes: true, rooms: {participants: true}}]";
         running.addAll(new TestNodes(directory, namespaces, "us", "eu", "ap", "sa")
                 .withNodeOptions(options)
                 .startAll());
@@ -364,6 +366,86 @@ class ConsoleApiIT {
     }
 
     @Test
+    void participantsAndBannedUsersAreListedInPages() {
+        createRoom("teams:large");
+        IntStream.range(100, 153).forEach(i -> changeRoom("teams:large", "'action':'add','user':'u" + i + "'"));
+        changeRoom("teams:large", "'action':'set_role','user':'u150','role':'owner'");
+        changeRoom("teams:large", "'action':'mute','user':'u150','muteMs':3600000");
+        changeRoom("teams:large", "'action':'remove','user':'u151'");
+        changeRoom("teams:large", "'action':'ban','user':'u152'");
+
+        JsonNode first = ok(gateway, "participants", "{'channel':'teams:large'}");
+        JsonNode second = ok(gateway, "participants", "{'channel':'teams:large','after':" + first.get("next") + "}");
+
+        assertEquals(50, first.get("participants").size());
+        assertEquals(List.of("u150"), second.findValuesAsText("user"));
+        assertEquals("owner", second.at("/participants/0/role").asText());
+        assertTrue(second.at("/participants/0/mutedUntilMs").asLong() > 0);
+        assertTrue(second.get("next").isNull());
+        assertEquals(
+                51,
+                ok(withoutReplicas, "room", "{'channel':'teams:large'}")
+                        .get("participants")
+                        .asInt());
+        assertEquals(
+                List.of("u152"),
+                ok(us, "participants", "{'channel':'teams:large','banned':true}")
+                        .findValuesAsText("user"));
+    }
+
+    @Test
+    void aRetriedRoomChangeDoesNotUndoALaterOneAndIsAudited() {
+        createRoom("teams:retry");
+        String ban = "'action':'ban','user':'eve','id':'b1'";
+        changeRoom("teams:retry", ban);
+        changeRoom("teams:retry", "'action':'unban','user':'eve'");
+
+        assertTrue(changeRoom("teams:retry", ban).get("duplicate").asBoolean());
+
+        JsonNode newest = ok(us, "messages", "{'channel':'teams:retry'}").at("/rows/0/change/room");
+        assertEquals(
+                "unban eve",
+                newest.get("action").asText() + " " + newest.get("user").asText());
+        String done = " SUCCEEDED channel=teams:retry user=eve via=console";
+        eventually(() -> assertEquals(
+                List.of("room.ban" + done, "room.ban" + done, "room.unban" + done), audited("teams:retry")));
+    }
+
+    @Test
+    void aMalformedRoomChangeIsRefused() {
+        createRoom("teams:bad");
+        String bob = "{'channel':'teams:bad','user':'bob',";
+        assertRefused(400, "action: forget", "change_room", bob + "'action':'forget'}");
+        assertRefused(400, "role: boss", "change_room", bob + "'action':'add','role':'boss'}");
+        assertRefused(400, "mute_ms", "change_room", bob + "'action':'ban','muteMs':1}");
+        assertRefused(409, "ROOM_CONFLICT", "change_room", bob + "'action':'set_role','role':'owner'}");
+        assertRefused(400, "banned", "participants", "{'channel':'teams:bad','banned':'yes'}");
+    }
+
+    @Test
+    void foldedHistoryAppliesEditsAppendsAndReactions() {
+        createRoom("teams:folded");
+        for (String message : List.of(
+                "payload: 'draft'",
+                "payload: 'final' change {kind: CHANGE_KIND_EDIT target: 2}",
+                "payload: ' text' change {kind: CHANGE_KIND_APPEND target: 2}",
+                "change {kind: CHANGE_KIND_REACT target: 2 reaction: 'ok'}",
+                "payload: 'later'")) {
+            publishText("teams:folded", "user: 'ann' " + message);
+        }
+
+        JsonNode rows = ok(gateway, "folded", "{'channel':'teams:folded'}").get("rows");
+
+        assertEquals(List.of("6", "2"), rows.findValuesAsText("serial"));
+        assertEquals("final text", rows.at("/1/payload/text").asText());
+        assertEquals(
+                "[{\"reaction\":\"ok\",\"count\":1}]", rows.at("/1/reactions").toString());
+        assertEquals(
+                rows.get(1),
+                ok(us, "folded", "{'channel':'teams:folded','before':6}").at("/rows/0"));
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void aListUsesOtherReplicasAndSaysWhichShardsHaveNoneLeft() {
         String rooms = "{'namespace':'chat','search':'room.*'}";
@@ -451,6 +533,21 @@ class ConsoleApiIT {
                 .setPublish(Publish.newBuilder().setSection(Section.newBuilder().addChannels(messages)))
                 .build();
         eventually(() -> MessagingGrpc.newBlockingStub(grpc).publish(request));
+    }
+
+    private static void createRoom(String channel) {
+        publishText(channel, "change {kind: CHANGE_KIND_ROOM room {action: ROOM_ACTION_CREATE}}");
+    }
+
+    private static JsonNode changeRoom(String channel, String fields) {
+        return ok(us, "change_room", "{'channel':'" + channel + "'," + fields + "}");
+    }
+
+    /** @param body in Protobuf's text format */
+    private static void publishText(String channel, String body) {
+        String request = "publish {section {channels {channel: '%s' messages {message_id: '%s' %s}}}}"
+                .formatted(channel, UUID.randomUUID(), body);
+        eventually(() -> MessagingGrpc.newBlockingStub(grpc).publish(TextFormat.parse(request, PublishRequest.class)));
     }
 
     private static String key(String... rules) {

@@ -6,17 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.skein.client.Change;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Credential;
 import dev.skein.client.DeliveryHandler;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Payload;
+import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
+import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
+import dev.skein.client.rooms.Rooms;
 import dev.skein.local.process.Ports;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.embedded.EmbeddedCluster;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -405,6 +410,77 @@ class ConsoleBrowsingSystemTest {
         page.click("nav [href='/console/channels']").await(text("#namespace", "default"));
 
         page.click("#sign-out").click("#credential").assertNoProblems();
+    }
+
+    @Test
+    void anOperatorManagesARoomAndReadsItsFoldedHistory() {
+        var created = client.admin()
+                .createNamespace(NamespaceSpec.builder("teams")
+                        .shards(1)
+                        .changes(true)
+                        .rooms(RoomOptions.none().withParticipants(true))
+                        .build())
+                .join();
+        try {
+            fillRoom("teams:design");
+            manageRoom(open("/channels#channel=teams:design", 1280, "light"));
+        } finally {
+            client.admin().deleteNamespace("teams", created.epoch()).join();
+        }
+    }
+
+    private static void fillRoom(String room) {
+        Rooms ann = client.rooms().forUser("ann");
+        ann.change(room, RoomChange.create().withDescription("\"<b id=bold>Design</b>\""))
+                .join();
+        IntStream.range(100, 150)
+                .forEach(i -> ann.change(room, RoomChange.add("user" + i)).join());
+        Stream.of(
+                        OutgoingMessage.of("draft"),
+                        OutgoingMessage.of("final").withChange(Change.edit(52)),
+                        OutgoingMessage.of(" text").withChange(Change.append(52)),
+                        OutgoingMessage.ofChange(Change.react(52, "<i id=bold>")))
+                .forEach(
+                        message -> client.publish(room, message.withUser("ann")).join());
+    }
+
+    private static void manageRoom(Page page) {
+        String bob = "[data-user=bob] ";
+        String role = "document.querySelector('" + bob + "[data-column=role]')?.textContent";
+        page.await(text("[data-folded='52'] .payload", "final text"));
+        client.publish(
+                        "teams:design",
+                        OutgoingMessage.of("!").withChange(Change.append(52)).withUser("ann"))
+                .join();
+        page.await(text("[data-folded='52'] .payload", "final text!"));
+
+        page.click("#room summary");
+        page.await(text("#room-summary", "private room, 51 participants, earlier history shown"));
+        page.click("#room-next").await(text("#participant-rows td", "user149"));
+        page.click("#room-previous").await(text("#participant-rows td", "ann"));
+        page.fill("#room-user", MARKUP)
+                .press("Enter")
+                .await("document.querySelector('#participant-rows td').textContent.startsWith('<img')");
+        page.fill("#room-user", "bob")
+                .press("Tab", "ArrowDown")
+                .tabTo("#room-add")
+                .press("Enter");
+        page.await(role + " === 'moderator'").await(text("[data-serial='58'] dd", "add bob as moderator"));
+        page.click(bob + "[data-action=mute]").await(role + ".startsWith('moderator, muted until')");
+        page.picture(PICTURES.resolve("room.png"), false);
+        page.awaitFocus("#participant-table")
+                .click(bob + "[data-action=unmute]")
+                .await(role + " === 'moderator'");
+        page.tabTo(bob + "select").press("ArrowDown", "Tab", "Enter").await(role + " === 'owner'");
+        page.click(bob + "[data-action=ban]").click("#confirm-ok").await(role + " === undefined");
+        page.click("[data-user=user100] [data-action=remove]").click("#confirm-ok");
+        page.await(text("#room-summary", "private room, 51 participants, earlier history shown"));
+        page.fill("#room-user", "bob").press("Enter").await("document.querySelector('#room-result.problem') !== null");
+        page.tabTo("#room-list").press("ArrowDown").await(role + " === 'banned'");
+        page.click(bob + "[data-action=unban]").await(text("#participant-rows", "Nobody."));
+        page.click("#room summary").picture(PICTURES.resolve("folded.png"), false);
+        page.assertNoProblems();
+        assertTrue(page.evaluate("document.querySelector('#bold') === null").asBoolean());
     }
 
     /** Runs a {@code skein} command in a shell, beside the node's configuration. */

@@ -70,6 +70,13 @@ final class Arguments {
         return value;
     }
 
+    /** False if the field is absent. */
+    boolean flag(String name) {
+        JsonNode value = fields.path(name);
+        check(value.isBoolean() || !fields.hasNonNull(name), name, value, "true or false");
+        return value.asBoolean();
+    }
+
     OptionalLong number(String name, long min) {
         if (!fields.hasNonNull(name)) {
             return OptionalLong.empty();

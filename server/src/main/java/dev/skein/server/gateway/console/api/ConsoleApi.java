@@ -47,6 +47,10 @@ public final class ConsoleApi {
             Map.entry("message", (api, arguments, operator) -> api.reads.message(arguments, operator)),
             Map.entry("seek", (api, arguments, operator) -> api.reads.seek(arguments, operator)),
             Map.entry("members", (api, arguments, operator) -> api.reads.members(arguments, operator)),
+            Map.entry("folded", (api, arguments, operator) -> api.folded.page(arguments, operator)),
+            Map.entry("room", (api, arguments, operator) -> api.participants.room(arguments, operator)),
+            Map.entry("participants", (api, arguments, operator) -> api.participants.page(arguments, operator)),
+            Map.entry("change_room", (api, arguments, operator) -> api.actions.changeRoom(arguments, operator)),
             Map.entry("publish", (api, arguments, operator) -> api.actions.publish(arguments, operator)),
             Map.entry("delete", (api, arguments, operator) -> api.actions.delete(arguments, operator)),
             Map.entry("purge", (api, arguments, operator) -> api.actions.purge(arguments, operator)),
@@ -71,6 +75,8 @@ public final class ConsoleApi {
     private final GroupAdmin groupAdmin;
     private final Executor blocking;
     private final MessageReads reads;
+    private final FoldedPages folded;
+    private final ParticipantReads participants;
     private final MessageActions actions;
 
     /** @param blocking runs reads of local replicas; may refuse work */
@@ -81,6 +87,8 @@ public final class ConsoleApi {
         this.groups = groups;
         this.blocking = blocking;
         this.reads = new MessageReads(services.shards(), services.fanout().reads());
+        this.folded = new FoldedPages(services.folded());
+        this.participants = new ParticipantReads(services.rooms());
         this.actions = new MessageActions(services, audit);
     }
 

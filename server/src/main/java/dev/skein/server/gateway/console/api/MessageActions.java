@@ -3,13 +3,19 @@ package dev.skein.server.gateway.console.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.SerialRange;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
+import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.proto.client.v1.RoomChange;
+import dev.skein.proto.client.v1.RoomRole;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
@@ -19,20 +25,24 @@ import dev.skein.server.audit.Audit;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.RoomChanges;
 import dev.skein.wire.SectionView;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes, deletes and purges for the message browser. The audit log records each attempt, also one that lacks the
- * permission on its channel, and never its payload. Thread-safe.
+ * Publishes, deletes, purges and changes participants for the message browser. The audit log records each attempt, also
+ * one that lacks the permission on its channel, and never its payload. Thread-safe.
  */
 final class MessageActions {
 
     /** Selects the server's default. */
     private static final int DEFAULT_TIMEOUT = 0;
+
+    private static final List<String> ROOM_ACTIONS = List.of("add", "remove", "set_role", "mute", "ban", "unban");
 
     private final MessagingServices services;
     private final Audit audit;
@@ -47,16 +57,25 @@ final class MessageActions {
         arguments.refuse("user", "change", "ttl_ms", "tags", "idempotency_key", "skip_history");
         String channel = channel(arguments);
         MessageBody body = body(arguments);
-        PublishPermit permit = PublishPermit.check(operator.caller(), section(channel, body));
         String details = "channel=" + channel + " bytes=" + body.getPayload().size();
-        Loop loop = services.loops().here(0);
-        return audited(
-                        operator.action("channel.publish", channel, details),
-                        permit.denial(),
-                        () -> publish(permit, loop))
-                .thenApply(receipt -> MessageJson.object()
-                        .put("serial", receipt.getSerial())
-                        .put("duplicate", receipt.getDuplicate()));
+        return publish(section(channel, body), operator, operator.action("channel.publish", channel, details));
+    }
+
+    /** Applies an {@code action} to a {@code user} of a room. A retry with the same {@code id} is deduplicated. */
+    CompletableFuture<ObjectNode> changeRoom(Arguments arguments, Operator operator) {
+        arguments.allowOnly("channel", "id", "action", "user", "role", "muteMs");
+        String channel = channel(arguments);
+        RoomChange change = roomChange(arguments);
+        MessageBody body = MessageBody.newBuilder()
+                .setMessageId(id(arguments))
+                .setChange(
+                        Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM).setRoom(change))
+                .build();
+        String details = "channel=" + channel + " user=" + change.getUser()
+                + (RoomChanges.isKnown(change.getRole()) ? " role=" + RoomChanges.word(change.getRole()) : "")
+                + (change.getAction() == RoomAction.ROOM_ACTION_MUTE ? " mute_ms=" + change.getMuteMs() : "");
+        String name = "room." + RoomChanges.word(change.getAction());
+        return publish(section(channel, body), operator, operator.action(name, channel, details));
     }
 
     /** Deletes the message with a {@code serial}. */
@@ -81,16 +100,21 @@ final class MessageActions {
     private CompletableFuture<ObjectNode> remove(
             DeleteMessagesRequest request, Operator operator, String name, String selection) {
         String channel = request.getChannel();
-        Error denied = operator.denial(caller -> caller.may(Permission.PERMISSION_DELETE, channel));
         Audit.Action action = operator.action(name, channel, "channel=" + channel + " " + selection);
-        return audited(action, denied, () -> services.deleter().delete(request))
+        return audit.record(action, services.deleter().prepare(operator.caller(), request))
                 .thenApply(response -> MessageJson.object().put("messages", response.getMessages()));
     }
 
-    private <T> CompletableFuture<T> audited(
-            Audit.Action action, @Nullable Error denied, Supplier<CompletableFuture<T>> work) {
-        return audit.record(
-                action, denied == null ? work : () -> CompletableFuture.failedFuture(new ReplicationException(denied)));
+    private CompletableFuture<ObjectNode> publish(SectionView section, Operator operator, Audit.Action action) {
+        PublishPermit permit = PublishPermit.check(operator.caller(), section);
+        Error denied = permit.denial();
+        Loop loop = services.loops().here(0);
+        Supplier<CompletableFuture<Receipt>> work = denied == null
+                ? () -> publish(permit, loop)
+                : () -> CompletableFuture.failedFuture(new ReplicationException(denied));
+        return audit.record(action, work).thenApply(receipt -> MessageJson.object()
+                .put("serial", receipt.getSerial())
+                .put("duplicate", receipt.getDuplicate()));
     }
 
     private CompletableFuture<Receipt> publish(PublishPermit permit, Loop loop) {
@@ -113,11 +137,30 @@ final class MessageActions {
         return ChannelName.parse(arguments.requiredText("channel")).full();
     }
 
-    private static MessageBody body(Arguments arguments) {
+    /** Without an id, a publish could not be resent after a leader change. */
+    private static String id(Arguments arguments) {
         String id = arguments.text("id");
+        return id.isEmpty() ? UUID.randomUUID().toString() : id;
+    }
+
+    private static RoomChange roomChange(Arguments arguments) {
+        String action = arguments.requiredText("action");
+        String role = arguments.text("role");
+        Optional<RoomRole> known = RoomChanges.role(role);
+        Checks.check(
+                ROOM_ACTIONS.contains(action), "action", Printable.excerpt(action), String.join(", ", ROOM_ACTIONS));
+        Checks.check(role.isEmpty() || known.isPresent(), "role", Printable.excerpt(role), RoomChanges.ROLES);
+        return RoomChange.newBuilder()
+                .setAction(RoomChanges.action(action).orElseThrow())
+                .setUser(arguments.requiredText("user"))
+                .setRole(known.orElse(RoomRole.ROOM_ROLE_UNSPECIFIED))
+                .setMuteMs(arguments.number("muteMs", 0).orElse(0))
+                .build();
+    }
+
+    private static MessageBody body(Arguments arguments) {
         MessageBody.Builder body = MessageBody.newBuilder()
-                // Without an id, the publish could not be resent after a leader change.
-                .setMessageId(id.isEmpty() ? UUID.randomUUID().toString() : id)
+                .setMessageId(id(arguments))
                 .setKey(arguments.text("key"))
                 .setPayload(ByteString.copyFromUtf8(arguments.text("payload")));
         for (Arguments header : arguments.objects("headers")) {

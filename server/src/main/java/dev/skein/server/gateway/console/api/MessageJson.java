@@ -7,9 +7,12 @@ import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomChange;
+import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -29,11 +32,11 @@ final class MessageJson {
     }
 
     static ObjectNode preview(TailMessage message) {
-        return message(message, PREVIEW_BYTES);
+        return message(message.stored(), PREVIEW_BYTES);
     }
 
     static ObjectNode whole(TailMessage message) {
-        return message(message, Integer.MAX_VALUE);
+        return message(message.stored(), Integer.MAX_VALUE);
     }
 
     static ObjectNode gap(long first, long last, GapCause cause) {
@@ -44,11 +47,11 @@ final class MessageJson {
         return object().put("first", first).put("serial", last).put("gap", cause);
     }
 
-    private static ObjectNode message(TailMessage message, int bytesMax) {
-        MessageBody body = message.stored().getBody();
-        ObjectNode row = object().put("serial", message.serial())
-                .put("timeMs", message.timeMillis())
-                .put("ephemeral", message.ephemeral())
+    static ObjectNode message(StoredMessage message, int bytesMax) {
+        MessageBody body = message.getBody();
+        ObjectNode row = object().put("serial", message.getSerial())
+                .put("timeMs", message.getTimeMs())
+                .put("ephemeral", message.getEphemeral())
                 .put("id", body.getMessageId())
                 .put("key", body.getKey())
                 .put("ttlMs", body.getTtlMs());
@@ -62,11 +65,25 @@ final class MessageJson {
                     .put("target", body.getChange().getTarget())
                     .put("reaction", body.getChange().getReaction());
         }
+        if (ChangeKinds.isOfRoom(body.getChange())) {
+            row.withObjectProperty("change").set("room", room(body.getChange().getRoom()));
+        }
         ArrayNode headers = row.putArray("headers");
         for (Header header : body.getHeadersList()) {
             headers.add(bytes(header.getValue(), bytesMax / HEADER_SHARE).put("name", header.getKey()));
         }
         return row.set("payload", bytes(body.getPayload(), bytesMax));
+    }
+
+    /** A setting that the change leaves alone is null. */
+    private static ObjectNode room(RoomChange change) {
+        return object().put("action", RoomChanges.word(change.getAction()))
+                .put("user", change.getUser())
+                .put("role", RoomChanges.word(change.getRole()))
+                .put("muteMs", change.getMuteMs())
+                .put("open", change.hasOpen() ? change.getOpen() : null)
+                .put("hideHistory", change.hasHideHistory() ? change.getHideHistory() : null)
+                .put("description", change.hasDescription() ? change.getDescription() : null);
     }
 
     /** Valid UTF-8 becomes {@code text}, cut between characters. Anything else becomes {@code hex}. */

@@ -32,7 +32,7 @@ final class MessageReads {
 
     /** Messages and gaps, newest first, from the serial {@code from} or else from the channel's last one. */
     CompletableFuture<ObjectNode> page(Arguments arguments, Operator operator) {
-        Located channel = readable(arguments, operator);
+        Located channel = shards.locate(operator.readable(arguments));
         ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         long from = arguments.number("from", 1).orElse(Long.MAX_VALUE);
         String name = channel.name().full();
@@ -44,7 +44,7 @@ final class MessageReads {
 
     /** One message with its whole payload. */
     CompletableFuture<ObjectNode> message(Arguments arguments, Operator operator) {
-        Located channel = readable(arguments, operator);
+        Located channel = shards.locate(operator.readable(arguments));
         ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         long serial = arguments.requiredNumber("serial", 1);
         long epoch = arguments.epoch();
@@ -60,7 +60,7 @@ final class MessageReads {
 
     /** The serial of the first message at or after a time; null if there is none. */
     CompletableFuture<ObjectNode> seek(Arguments arguments, Operator operator) {
-        Located channel = readable(arguments, operator);
+        Located channel = shards.locate(operator.readable(arguments));
         ChannelReads reads = ofNode.onBehalfOf(operator.requester());
         ChannelQuery query = new ChannelQuery(
                 channel.name().full(),
@@ -101,12 +101,6 @@ final class MessageReads {
                             .set("data", MessageJson.bytes(member.channelInfo(), MessageJson.PREVIEW_BYTES)));
                     return json;
                 });
-    }
-
-    private Located readable(Arguments arguments, Operator operator) {
-        String channel = arguments.requiredText("channel");
-        operator.require(caller -> caller.mayRead(channel));
-        return shards.locate(channel);
     }
 
     private static ChannelQuery backward(String channel, long from) {

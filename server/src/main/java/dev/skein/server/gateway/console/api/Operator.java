@@ -35,6 +35,13 @@ public record Operator(@Nullable Caller caller, String address, String authoriza
         }
     }
 
+    /** The {@code channel} of a request, after checking the permission {@code history} on it. */
+    String readable(Arguments arguments) {
+        String channel = arguments.requiredText("channel");
+        require(caller -> caller.mayRead(channel));
+        return channel;
+    }
+
     Requester requester() {
         return caller == null ? Requester.NODE : Requester.of(caller);
     }

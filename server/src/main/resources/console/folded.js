@@ -1,0 +1,60 @@
+// The open channel's messages with their changes applied, newest first, beside the raw history.
+
+import { call, explain, sleep } from './api.js';
+import { byId, el, update } from './dom.js';
+import { foldedRow } from './message-row.js';
+import { showText } from './text.js';
+
+// The least time between two reads that a busy channel causes.
+const REFRESH_MS = 1_000;
+
+export class FoldedHistory {
+  constructor() {
+    this.version = 0;
+    byId('folded-older').onclick = () => this.show([...this.pages, this.older]);
+    byId('folded-newer').onclick = () => this.show(this.pages.slice(0, -1));
+  }
+
+  // With null, it is hidden.
+  open(channel) {
+    this.channel = channel;
+    byId('folded').hidden = !channel;
+    byId('raw-title').hidden = !channel;
+    byId('folded-rows').replaceChildren();
+    this.show([]);
+  }
+
+  // Reads the page again. Calls that come during a read or the pause after it cause one more read.
+  async refresh() {
+    this.outdated = true;
+    while (this.outdated && !this.refreshing) {
+      this.outdated = false;
+      this.refreshing = true;
+      await this.show(this.pages);
+      await sleep(REFRESH_MS);
+      this.refreshing = false;
+    }
+  }
+
+  // `pages` has the `before` of each page that "Older" has reached.
+  async show(pages) {
+    const version = ++this.version;
+    this.pages = pages;
+    if (this.channel) {
+      const page = await call('folded', { channel: this.channel, before: pages.at(-1) })
+        .catch((failure) => ({ rows: [], problem: explain(failure) }));
+      if (version === this.version) {
+        this.render(page);
+      }
+    }
+  }
+
+  render({ rows, before, problem }) {
+    this.older = before;
+    showText(byId('folded-problem'), problem);
+    byId('folded-older').disabled = !before;
+    byId('folded-newer').disabled = !this.pages.length;
+    const empty = el('li', { class: 'gap quiet' }, before ? 'No messages on this page.' : 'No messages.');
+    update(byId('folded-rows'), rows.length || problem ? rows.map(foldedRow) : [empty]);
+  }
+}

@@ -1,0 +1,76 @@
+// The controls that change a room's participants.
+
+import { explain, Sender } from './api.js';
+import { confirmAction } from './confirm.js';
+import { button, byId, el } from './dom.js';
+import { showText } from './text.js';
+
+const ROLES = ['member', 'moderator', 'owner'];
+
+// The title and the consequence of each action that needs a confirmation.
+const CONFIRMED = {
+  remove: ['Remove', 'can no longer read or write'],
+  ban: ['Ban', 'is removed, and until the ban is lifted cannot return to'],
+};
+
+export class RoomActions {
+  constructor(changed) {
+    this.changed = changed;
+    this.sender = new Sender('change_room');
+    byId('room-form').onsubmit = (event) => {
+      event.preventDefault();
+      const user = byId('room-user').value;
+      if (event.submitter === byId('room-ban')) {
+        this.confirm('ban', user);
+      } else {
+        this.run({ action: 'add', user, role: byId('room-role').value });
+      }
+    };
+  }
+
+  open(channel) {
+    this.channel = channel;
+    this.report('', 'quiet');
+  }
+
+  // The controls of a row. A banned user has no role.
+  controls({ user, role, mutedUntilMs }) {
+    if (!role) {
+      return [button('Unban', 'unban', () => this.run({ action: 'unban', user }))];
+    }
+    const roles = el('select', { 'aria-label': 'New role' },
+      ...ROLES.map((each) => el('option', { selected: each === role }, each)));
+    const mute = (muteMs) => this.run({ action: 'mute', user, muteMs });
+    return [
+      roles,
+      button('Set role', 'set_role', () => this.run({ action: 'set_role', user, role: roles.value })),
+      mutedUntilMs
+        ? button('Unmute', 'unmute', () => mute(0))
+        : button('Mute', 'mute', () => mute(Number(byId('room-mute').value))),
+      button('Remove', 'remove', () => this.confirm('remove', user)),
+      button('Ban', 'ban', () => this.confirm('ban', user)),
+    ];
+  }
+
+  confirm(action, user) {
+    const [verb, consequence] = CONFIRMED[action];
+    confirmAction(verb, `${verb} this user?`, `${user} ${consequence} ${this.channel}.`,
+      () => this.send({ action, user }));
+  }
+
+  run(change) {
+    this.send(change).catch((failure) => this.report(explain(failure), 'problem'));
+  }
+
+  async send(change) {
+    const { serial, duplicate } = await this.sender.send({ channel: this.channel, ...change });
+    const outcome = duplicate ? 'no change' : `stored as #${serial}`;
+    this.report(`${change.action.replace('_', ' ')} ${change.user}: ${outcome}.`, 'quiet');
+    this.changed();
+  }
+
+  report(text, style) {
+    byId('room-result').className = style;
+    showText(byId('room-result'), text);
+  }
+}
