@@ -183,6 +183,127 @@ paths:
           $ref: '#/components/responses/Failed'
         5XX:
           $ref: '#/components/responses/Failed'
+  /api/reactions:
+    post:
+      operationId: reactions
+      summary: List the users who have added one reaction to a message
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiReactionsRequest'
+            example:
+              channel: chat:lobby
+              target: 1
+              reaction: '+1'
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiReactionsResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
+  /api/room:
+    post:
+      operationId: room
+      summary: Describe a room of a namespace with participants
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiRoomRequest'
+            example:
+              channel: teams:design
+              user: alice
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiRoomResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
+  /api/participants:
+    post:
+      operationId: participants
+      summary: List a room's participants or banned users
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiParticipantsRequest'
+            example:
+              channel: teams:design
+              limit: 10
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiParticipantsResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
+  /api/rooms:
+    post:
+      operationId: rooms
+      summary: List a user's rooms by latest activity
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiRoomsRequest'
+            example:
+              namespace: teams
+              user: alice
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiRoomsResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
   /api/presence:
     post:
       operationId: presence
@@ -1180,7 +1301,7 @@ components:
       properties:
         kind:
           type: string
-          description: edit, append, delete, react, unreact or read.
+          description: edit, append, delete, react, unreact, read or room.
         target:
           type: integer
           format: int64
@@ -1196,6 +1317,33 @@ components:
           type: boolean
         epoch:
           type: string
+        room:
+          $ref: '#/components/schemas/ApiRoomChange'
+          description: With the kind `room`, which has no target.
+    ApiRoomChange:
+      type: object
+      description: See skein.client.v1.RoomChange. A subscriber gets it as the data
+        of a publication with skein-edge-change `room`.
+      properties:
+        action:
+          type: string
+          description: create, open_direct, update, add, join, leave, remove, set_role,
+            mute, ban, unban, mark_unread or forget.
+        user:
+          type: string
+        role:
+          type: string
+          description: member, moderator or owner.
+        mute_ms:
+          type: integer
+          format: int64
+          minimum: 0
+        open:
+          type: boolean
+        hide_history:
+          type: boolean
+        description:
+          description: Any JSON value; {} for one without content.
     ApiPublishResult:
       type: object
       properties:
@@ -1557,6 +1705,197 @@ components:
           $ref: '#/components/schemas/Error'
           description: Why this channel was not counted. If none can be, the call
             fails instead.
+    ApiReactionsRequest:
+      type: object
+      description: See skein.client.v1.ListReactionsRequest.
+      properties:
+        channel:
+          type: string
+        target:
+          type: integer
+          format: int64
+          minimum: 0
+        reaction:
+          type: string
+        after:
+          type: integer
+          format: int64
+          minimum: 0
+        limit:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 1 to 300; 0 means 100.
+    ApiReactionsResult:
+      type: object
+      description: See skein.client.v1.ListReactionsResponse.
+      properties:
+        users:
+          type: array
+          items:
+            type: string
+        next:
+          type: integer
+          format: int64
+          minimum: 0
+    ApiRoomRequest:
+      type: object
+      description: Names `channel`, or else `namespace` and `direct_with`.
+      properties:
+        channel:
+          type: string
+        namespace:
+          type: string
+        direct_with:
+          type: string
+        user:
+          type: string
+    ApiRoomResult:
+      type: object
+      description: See skein.client.v1.DescribeRoomResponse.
+      properties:
+        room:
+          $ref: '#/components/schemas/ApiRoom'
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        epoch:
+          type: string
+    ApiRoom:
+      type: object
+      description: See skein.client.v1.Room.
+      properties:
+        channel:
+          type: string
+        open:
+          type: boolean
+        hide_history:
+          type: boolean
+        direct:
+          type: boolean
+        description:
+          description: Any JSON value.
+        participants:
+          type: integer
+          format: int64
+          minimum: 0
+        own:
+          $ref: '#/components/schemas/ApiParticipant'
+        direct_with:
+          type: string
+    ApiParticipant:
+      type: object
+      description: See skein.client.v1.Participant.
+      properties:
+        user:
+          type: string
+        role:
+          type: string
+          description: member, moderator or owner; empty for a banned user.
+        joined_offset:
+          type: integer
+          format: int64
+          minimum: 0
+        muted_until:
+          type: integer
+          format: int64
+          minimum: 0
+        read:
+          type: integer
+          format: int64
+          minimum: 0
+    ApiParticipantsRequest:
+      type: object
+      description: See skein.client.v1.ListParticipantsRequest.
+      properties:
+        channel:
+          type: string
+        after:
+          type: string
+        limit:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 1 to 300; 0 means 100.
+        seen:
+          type: integer
+          format: int64
+          minimum: 0
+        banned:
+          type: boolean
+    ApiParticipantsResult:
+      type: object
+      description: See skein.client.v1.ListParticipantsResponse.
+      properties:
+        participants:
+          type: array
+          items:
+            $ref: '#/components/schemas/ApiParticipant'
+        next:
+          type: string
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        epoch:
+          type: string
+    ApiRoomsRequest:
+      type: object
+      description: See skein.client.v1.ListRoomsRequest.
+      properties:
+        namespace:
+          type: string
+        user:
+          type: string
+        after:
+          type: string
+        limit:
+          type: integer
+          format: int64
+          minimum: 0
+        consistent:
+          type: boolean
+    ApiRoomsResult:
+      type: object
+      description: See skein.client.v1.ListRoomsResponse.
+      properties:
+        rooms:
+          type: array
+          items:
+            $ref: '#/components/schemas/ApiListedRoom'
+        next:
+          type: string
+        partial:
+          type: boolean
+    ApiListedRoom:
+      type: object
+      description: See skein.client.v1.ListedRoom.
+      properties:
+        room:
+          $ref: '#/components/schemas/ApiRoom'
+        activity:
+          type: integer
+          format: int64
+          minimum: 0
+        last_message:
+          $ref: '#/components/schemas/ApiPublication'
+        last_message_omitted:
+          type: boolean
+        unread:
+          type: integer
+          format: int64
+          minimum: 0
+        more_unread:
+          type: boolean
+        marked_unread:
+          type: boolean
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        epoch:
+          type: string
     PresenceRequest:
       type: object
       description: Asks who is there.
@@ -2248,6 +2587,12 @@ components:
           items:
             $ref: '#/components/schemas/MessageOutline'
           description: Each has only the expiry.
+        room_events:
+          type: array
+          items:
+            $ref: '#/components/schemas/ApiRoomEvent'
+        more_room_events:
+          type: boolean
     OffsetRange:
       type: object
       description: Inclusive.
@@ -2277,6 +2622,21 @@ components:
           minimum: 0
         reaction:
           type: string
+        room:
+          $ref: '#/components/schemas/ApiRoomChange'
+          description: With the kind `room`.
+    ApiRoomEvent:
+      type: object
+      description: See skein.client.v1.RoomEvent.
+      properties:
+        offset:
+          type: integer
+          format: int64
+          minimum: 0
+        author:
+          type: string
+        room:
+          $ref: '#/components/schemas/ApiRoomChange'
     Join:
       type: object
       properties:

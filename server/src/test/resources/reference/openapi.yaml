@@ -37,6 +37,22 @@ methods:
     summary: Count a user's unread messages
     result: ApiUnreadResult
     example: {channels: ["chat:lobby"], user: bob}
+  reactions:
+    summary: List the users who have added one reaction to a message
+    result: ApiReactionsResult
+    example: {channel: "chat:lobby", target: 1, reaction: "+1"}
+  room:
+    summary: Describe a room of a namespace with participants
+    result: ApiRoomResult
+    example: {channel: "teams:design", user: alice}
+  participants:
+    summary: List a room's participants or banned users
+    result: ApiParticipantsResult
+    example: {channel: "teams:design", limit: 10}
+  rooms:
+    summary: List a user's rooms by latest activity
+    result: ApiRoomsResult
+    example: {namespace: teams, user: alice}
   presence:
     summary: List a channel's members
     result: PresenceResult

@@ -13,7 +13,6 @@ import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import dev.skein.server.embedded.EmbeddedCluster;
 import dev.skein.server.testing.TestNodes;
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -40,14 +39,19 @@ class OpenApiIT {
     private static EmbeddedCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
+    static void start(@TempDir Path directory) throws Exception {
         document = OpenApiDocument.read(OpenApiDocument.COMMITTED);
         OpenApiDocument.forEachObjectSchema(document, schema -> schema.put("additionalProperties", false));
-        cluster = new TestNodes(directory, "[{name: chat, shards: 1, changes: true, presence: {enabled: true}}]", "us")
+        String namespaces = "[{name: chat, shards: 1, changes: true, presence: {enabled: true}},"
+                + " {name: teams, shards: 1, changes: true, rooms: {participants: true}}]";
+        cluster = new TestNodes(directory, namespaces, "us")
                 .withNodeOptions("  edge: {listen: '127.0.0.1:0'}\n")
                 .withRootKey(KEY)
                 .start();
         eventually(() -> publish("{'channel':'chat:ready','data':1}"));
+        eventually(() -> publish(
+                "{'channel':'teams:design','user':'alice','change':{'kind':'room','room':{'action':'create'}}}"));
+        publish("{'channel':'teams:design','user':'alice','data':1}");
     }
 
     @AfterAll

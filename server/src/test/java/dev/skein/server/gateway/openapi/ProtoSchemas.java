@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.skein.proto.admin.v1.EraseUserRequest;
 import dev.skein.proto.edge.v1.ApiCommand;
+import dev.skein.proto.edge.v1.ApiRoom;
 import dev.skein.proto.edge.v1.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,10 @@ final class ProtoSchemas {
     static final String PREFIX = "#/components/schemas/";
 
     private static final List<Descriptor> MESSAGES = Stream.of(
-                    ApiCommand.getDescriptor(), Command.getDescriptor(), EraseUserRequest.getDescriptor())
+                    ApiCommand.getDescriptor(),
+                    ApiRoom.getDescriptor(),
+                    Command.getDescriptor(),
+                    EraseUserRequest.getDescriptor())
             .flatMap(message -> message.getFile().getMessageTypes().stream())
             .toList();
 
