@@ -84,8 +84,7 @@ final class ChatExample implements AutoCloseable {
         }
         cluster = LocalCluster.start(
                 ClusterPlan.of(REGIONS, 1, "close", 1)
-                        .withNamespaces(List.of(new NamespacePlan(
-                                "chat", 2, "REGION", "us", NAMESPACE)))
+                        .withNamespaces(List.of(new NamespacePlan("chat", 2, "REGION", "us", NAMESPACE)))
                         .withLaunch(NodeLaunch.small()
                                 .withNodeSettings(new YAMLMapper().readValue(settings, new TypeReference<>() {}))),
                 data.resolve("cluster"),

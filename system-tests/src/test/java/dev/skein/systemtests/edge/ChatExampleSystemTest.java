@@ -181,7 +181,11 @@ class ChatExampleSystemTest {
 
     @Test
     void aPrivateRoomHasBadgesScrollBackTypingAndModeration() throws IOException {
-        chat.operator.rooms().forUser("ann").change("chat:staff", RoomChange.create()).join();
+        chat.operator
+                .rooms()
+                .forUser("ann")
+                .change("chat:staff", RoomChange.create())
+                .join();
         chat.operator.rooms().change("chat:staff", RoomChange.add("bob")).join();
         chat.operator
                 .publish(
