@@ -30,7 +30,7 @@ final class AccessCluster implements AutoCloseable {
     static final String ROOT = "apikey root.0123456789abcdef0123456789abcdef";
 
     /** The capabilities of ordinary credentials. The namespace {@code other} is outside them. */
-    private static final List<String> GRANTED = List.of("chat:*", "closed:*", "members:*", "hooked:*");
+    private static final List<String> GRANTED = List.of("chat:*", "closed:*", "members:*", "hooked:*", "rooms:*");
 
     private static final String NAMESPACES =
             """
@@ -40,6 +40,7 @@ final class AccessCluster implements AutoCloseable {
              {name: members, shards: 1, presence: {enabled: true},
               edge: {publish: SUBSCRIBERS, history: SUBSCRIBERS, recovery: NEVER, payload: JSON}},
              {name: hooked, shards: 1, changes: true, presence: {enabled: true}},
+             {name: rooms, shards: 1, changes: true, presence: {enabled: true}, rooms: {participants: true}},
              {name: other, shards: 1, presence: {enabled: true, joinLeave: all}}]""";
     private static final String OPTIONS =
             """
@@ -97,6 +98,7 @@ final class AccessCluster implements AutoCloseable {
         for (String namespace : List.of("chat", "closed", "members", "hooked", "other")) {
             Eventually.eventually(() -> publish(namespace + ":ready", "1"));
         }
+        Eventually.eventually(() -> changeRoom("rooms:ready", "action: ROOM_ACTION_CREATE"));
     }
 
     private void discoverMethods() throws ReflectiveOperationException {
@@ -162,6 +164,14 @@ final class AccessCluster implements AutoCloseable {
 
     void publish(String channel, String payload) {
         asRoot("Messaging/Publish", publishing(channel, payload));
+    }
+
+    /** @param change the fields of a RoomChange */
+    void changeRoom(String channel, String change) {
+        asRoot(
+                "Messaging/Publish",
+                "publish {section {channels {channel: '%s' messages {change {kind: CHANGE_KIND_ROOM room {%s}}}}}}"
+                        .formatted(channel, change));
     }
 
     static String publishing(String channel, String payload) {

@@ -50,9 +50,9 @@ class AccessMatrixIT {
             "'caps':[{'channels':'*','permissions':['" + EVERYTHING.replace(" ", "','") + "']}]";
 
     /** Routes that stay open. Exports and dumps, which end by themselves, have their own test. */
-    private static final Pattern LASTING = Pattern.compile(
-            ".*/(Session|Attend|SubscribePattern|Consume|WatchRoutes|ServerReflectionInfo)|Messaging/Subscribe"
-                    + "|/connection/(?!init).*|/events|/console/(state|api/tail)");
+    private static final Pattern LASTING =
+            Pattern.compile(".*/(Session|Attend|SubscribePattern|Consume|WatchRoutes|WatchRooms|ServerReflectionInfo)"
+                    + "|Messaging/Subscribe|/connection/(?!init).*|/events|/console/(state|api/tail)");
 
     private static final List<Holder> holders = new ArrayList<>();
     private static final Map<String, String> epochs = new HashMap<>();
@@ -60,9 +60,10 @@ class AccessMatrixIT {
     private static AccessCluster cluster;
 
     /**
-     * A kind of channel, and what users may do there. Beside the permissions, the actions are: {@code enter} presence,
-     * {@code consume} a group, {@code describe} the namespace, and subscribing ({@code pattern}), publishing
-     * ({@code inject}) or reading ({@code unhooked}) through a route that asks no hook.
+     * A kind of channel, and what users may do there. Beside the permissions, the actions are: {@code enter} or
+     * {@code watch} presence over gRPC, subscribe to a {@code pattern}, {@code consume} a group, {@code describe} the
+     * namespace, {@code moderate} another user's message, {@code manage} participants, and publishing ({@code inject})
+     * or reading ({@code unhooked}) through a route that asks no hook.
      */
     private enum Target {
         PUBLIC("chat:room", ORDINARY + " enter pattern inject unhooked"),
@@ -72,7 +73,10 @@ class AccessMatrixIT {
         CLOSED_BY_OPTIONS("closed:room", "delete"),
         HOOK_APPROVES("hooked:yes", ORDINARY + " enter"),
         HOOK_REFUSES("hooked:no", "delete"),
-        OTHER_NAMESPACE("other:room", ORDINARY + " enter pattern inject unhooked");
+        OTHER_NAMESPACE("other:room", ORDINARY + " enter pattern inject unhooked"),
+        ROOM_AS_MEMBER("rooms:members", CLIENT + " inject unhooked"),
+        ROOM_AS_MODERATOR("rooms:moderators", CLIENT + " inject unhooked moderate manage"),
+        ROOM_OF_OTHERS("rooms:others", "");
 
         final String channel;
         final String forUsers;
@@ -80,6 +84,15 @@ class AccessMatrixIT {
         Target(String channel, String forUsers) {
             this.channel = channel;
             this.forUsers = forUsers + " describe";
+        }
+
+        boolean isRoom() {
+            return channel.startsWith("rooms:");
+        }
+
+        /** Where a row is tried if the kind of channel cannot matter. */
+        static Target usualFor(AccessRow row) {
+            return row.needsRoom() ? ROOM_AS_MODERATOR : PUBLIC;
         }
     }
 
@@ -100,39 +113,63 @@ class AccessMatrixIT {
                             && row.needs().stream().allMatch(need -> meets(need, row.port(), target)));
         }
 
+        /** A key at a feed is in a browser's hands. */
+        private boolean isService(Port port) {
+            return name.startsWith("service") || (credential.startsWith("apikey") && port != Port.FEED);
+        }
+
+        /** Whether it stands for a user, who can take part in rooms. */
+        boolean hasUser() {
+            return credential.startsWith("Bearer") || credential.startsWith("user=");
+        }
+
         private boolean meets(String need, Port port, Target target) {
+            boolean byRole = target.isRoom() && !isService(port);
             String required =
                     switch (need) {
                         case "subscribe", "publish", "history", "presence", "delete" -> need;
                         case "pattern", "consume" -> "subscribe";
                         case "inject" -> "publish";
-                        case "enter" -> "presence";
-                        case "describe", "unhooked" -> "";
+                        case "enter", "watch" -> "presence";
+                        case "moderate" -> byRole ? "" : "delete";
+                        case "describe", "unhooked", "manage" -> "";
                         default -> null;
                     };
             if (required == null) {
                 return switch (need) {
-                    case "login" -> true;
+                    case "login", "room" -> true;
                     case "named" -> !credential.isEmpty();
-                    case "service" -> credential.startsWith("apikey") || name.startsWith("service");
+                    case "service" -> isService(port);
                     case "everywhere" -> lists(permissions, "delete") && lists(permissions, "*");
                     default -> Stream.of(need.split("/")).anyMatch(word -> lists(permissions, word));
                 };
             }
-            boolean named = credential.startsWith("Bearer") || credential.startsWith("user=");
-            Target seen = target == Target.LISTS_USER && !named ? Target.LISTS_OTHERS : target;
             return (required.isEmpty() || lists(permissions, required))
                     && (target != Target.OTHER_NAMESPACE || lists(permissions, "*"))
-                    && (at(port) == 'c' || lists(seen.forUsers, need));
+                    && (target.isRoom() ? !byRole || mayInRoom(need, target) : mayOutsideRooms(need, port, target));
+        }
+
+        private boolean mayInRoom(String need, Target room) {
+            return lists((hasUser() ? room : Target.ROOM_OF_OTHERS).forUsers, need);
+        }
+
+        private boolean mayOutsideRooms(String need, Port port, Target target) {
+            Target seen = target == Target.LISTS_USER && !hasUser() ? Target.LISTS_OTHERS : target;
+            String action = Map.of("watch", "presence", "moderate", "delete", "manage", "describe")
+                    .getOrDefault(need, need);
+            return at(port) == 'c' || lists(seen.forUsers, action);
         }
 
         /** One channel is enough where its kind cannot matter. The other namespace has no changes. */
         List<Target> targets(AccessRow row) {
-            return row.concernsChannel() && may(row, Target.PUBLIC) && !name.startsWith("only-")
+            boolean mayAnywhere = may(row, Target.PUBLIC) || may(row, Target.ROOM_AS_MODERATOR);
+            return row.concernsChannel() && mayAnywhere && !name.startsWith("only-")
                     ? Stream.of(Target.values())
                             .filter(target -> target != Target.OTHER_NAMESPACE || !row.isChange())
+                            // A namespace without participants refuses a room change before it asks a hook.
+                            .filter(target -> target != Target.HOOK_REFUSES || !(row.needsRoom() && row.isChange()))
                             .toList()
-                    : List.of(Target.PUBLIC);
+                    : List.of(Target.usualFor(row));
         }
 
         private static boolean lists(String words, String word) {
@@ -143,7 +180,7 @@ class AccessMatrixIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         cluster = new AccessCluster(directory, AccessMatrixIT::decide);
-        for (String namespace : List.of("chat", "closed", "hooked", "other")) {
+        for (String namespace : List.of("chat", "closed", "hooked", "other", "rooms")) {
             cluster.asRoot("Groups/CreateGroup", "spec {name: '%1$s' channels: '%1$s:idle'}".formatted(namespace));
             try (AccessProbe page = cluster.storage.http(
                     "/console/api/messages", AccessCluster.ROOT, "{'channel':'" + namespace + ":ready'}")) {
@@ -159,6 +196,21 @@ class AccessMatrixIT {
         holders.add(new Holder("subscription-token", "------", "", token("users", "eve", "'channel':'chat:room'")));
         for (String permission : EVERYTHING.split(" ", -1)) {
             holders.add(new Holder("only-" + permission, "c-uccc", permission + " *", cluster.key(permission)));
+        }
+        Stream.of(Target.values()).filter(Target::isRoom).forEach(room -> {
+            cluster.changeRoom(room.channel, "action: ROOM_ACTION_CREATE");
+            // Services act for this user, and only a participant has an unread count.
+            cluster.changeRoom(room.channel, "action: ROOM_ACTION_ADD user: 'zoe'");
+        });
+        holders.forEach(AccessMatrixIT::addToRooms);
+    }
+
+    /** A service is in no room, because it must not need to be. */
+    private static void addToRooms(Holder holder) {
+        if (holder.hasUser() && !holder.isService(Port.GRPC)) {
+            String add = "action: ROOM_ACTION_ADD user: '" + holder.name() + "'";
+            cluster.changeRoom(Target.ROOM_AS_MEMBER.channel, add);
+            cluster.changeRoom(Target.ROOM_AS_MODERATOR.channel, add + " role: ROOM_ROLE_MODERATOR");
         }
     }
 
@@ -261,7 +313,7 @@ class AccessMatrixIT {
         for (Target target : holder.targets(row)) {
             String cell = row + " by " + holder.name() + " on " + target + " at " + node.server.id();
             try (AccessProbe probe = open(row, node, holder, target)) {
-                boolean allowed = row.succeeds(probe);
+                boolean allowed = (target.isRoom() ? row : row.outsideRooms()).succeeds(probe);
                 if (allowed != holder.may(row, target)) {
                     wrong.add(cell + (allowed ? ": allowed" : ": denied"));
                 }
@@ -324,9 +376,10 @@ class AccessMatrixIT {
         List<AccessRow> rows = AccessRow.all();
         for (Holder holder : revoked) {
             Map<AccessProbe, AccessRow> streams = new LinkedHashMap<>();
+            addToRooms(holder);
             rows.stream()
-                    .filter(row -> LASTING.matcher(row.route()).matches() && holder.may(row, Target.PUBLIC))
-                    .forEach(row -> streams.put(open(row, node, holder, Target.PUBLIC), row));
+                    .filter(row -> LASTING.matcher(row.route()).matches() && holder.may(row, Target.usualFor(row)))
+                    .forEach(row -> streams.put(open(row, node, holder, Target.usualFor(row)), row));
             streams.forEach(
                     (stream, row) -> assertTrue(row.succeeds(stream) && !stream.has(AccessProbe.END), row::toString));
 

@@ -30,7 +30,8 @@ abstract class AccessProbe implements AutoCloseable {
 
     private static final int PATIENCE_MILLIS = 30_000;
     private static final String DENIED =
-            "PERMISSION_DENIED|UNAUTHENTICATED|HTTP/1.1 40[13]|code\"?: ?(101|103|3500|3507)\\b|invalid token|permission denied";
+            "PERMISSION_DENIED|UNAUTHENTICATED|HTTP/1.1 40[13]|code\"?: ?(101|103|197|3500|3507)\\b|invalid token"
+                    + "|permission denied|NOT_PARTICIPANT|not a participant";
 
     private final StringBuilder received = new StringBuilder();
 

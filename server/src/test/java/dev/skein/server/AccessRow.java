@@ -43,8 +43,17 @@ record AccessRow(String target, List<String> needs, String success, String reque
         return new AccessRow(target, needs, success, request.replace("USER", user));
     }
 
+    boolean needsRoom() {
+        return needs.contains("room");
+    }
+
+    /** Where there are no rooms, a request that passes the checks of access gets an error. */
+    AccessRow outsideRooms() {
+        return needsRoom() ? new AccessRow(target, needs, port() == Port.SDK ? "\"id\":2" : ANY, request) : this;
+    }
+
     boolean isChange() {
-        return request.matches(".*\\bchange\\b.*");
+        return request.matches(".*\\bchange\\b.*") || target.endsWith("change_room");
     }
 
     /** Whether its success stores a new message. */
@@ -111,6 +120,6 @@ record AccessRow(String target, List<String> needs, String success, String reque
 
     @Override
     public String toString() {
-        return target + " " + needs;
+        return target + " " + needs + " " + request;
     }
 }
