@@ -20,9 +20,11 @@ public final class EncodedMessages {
     private final byte[] bytes;
     private final int count;
     final boolean hasChange;
+    final boolean hasId;
 
-    private EncodedMessages(byte[] bytes, int count, boolean hasChange) {
+    private EncodedMessages(byte[] bytes, int count, boolean hasChange, boolean hasId) {
         this.hasChange = hasChange;
+        this.hasId = hasId;
         this.bytes = bytes;
         this.count = count;
     }
@@ -36,7 +38,8 @@ public final class EncodedMessages {
         } catch (IOException wrongSize) {
             throw new UncheckedIOException(wrongSize);
         }
-        return new EncodedMessages(bytes, 1, message.change().isPresent());
+        return new EncodedMessages(
+                bytes, 1, message.change().isPresent(), message.messageId().isPresent());
     }
 
     /** Several messages of one channel, in order. */
@@ -44,9 +47,11 @@ public final class EncodedMessages {
         int[] bodySizes = new int[messages.size()];
         int size = 0;
         boolean hasChange = false;
+        boolean hasId = false;
         for (int i = 0; i < bodySizes.length; i++) {
             bodySizes[i] = bodySize(messages.get(i));
             hasChange |= messages.get(i).change().isPresent();
+            hasId |= messages.get(i).messageId().isPresent();
             size = Math.addExact(size, fieldSize(bodySizes[i]));
         }
         byte[] bytes = new byte[size];
@@ -58,7 +63,7 @@ public final class EncodedMessages {
         } catch (IOException wrongSize) {
             throw new UncheckedIOException(wrongSize);
         }
-        return new EncodedMessages(bytes, bodySizes.length, hasChange);
+        return new EncodedMessages(bytes, bodySizes.length, hasChange, hasId);
     }
 
     /** One message, for requests that are not sections. */

@@ -44,6 +44,9 @@ public final class PendingPublish {
 
     int attempts;
 
+    /** The last request that had been sent when it came. */
+    long lastRequestBefore;
+
     /** The server's last temporary refusal, to explain a timeout. */
     @Nullable
     Error lastRefusal;

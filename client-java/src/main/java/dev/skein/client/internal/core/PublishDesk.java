@@ -89,6 +89,7 @@ final class PublishDesk {
 
     void publish(PendingPublish publish) {
         deadlines.watch(publish);
+        publish.lastRequestBefore = lastRequestId;
         PublishLane lane = table.laneOf(publish.channel);
         if (lane != null) {
             lane.add(publish);
@@ -441,9 +442,17 @@ final class PublishDesk {
                 boolean numberUsed = uncertain || error.getReason() == REASON_SEQUENCE_REUSED;
                 if (numberUsed && attempt.isPresent()) {
                     changeProducer(lane, error);
+                } else if (attempt.isPresent() && concernsWriter(error)) {
+                    lane.settleFollowers(attempt).forEach(publish -> outcomes.end(publish, Failures.of(error)));
                 }
             }
         }
+    }
+
+    /** Whether every other message to the channel would have been refused too. */
+    private static boolean concernsWriter(Error error) {
+        return error.getReason() == dev.skein.proto.error.v1.Reason.REASON_NOT_PARTICIPANT
+                || error.getReason() == dev.skein.proto.error.v1.Reason.REASON_MUTED;
     }
 
     /** Only the producer that sent it can find out by a resend. */
@@ -463,7 +472,9 @@ final class PublishDesk {
      */
     private void outOfOrder(Attempt attempt, Error error, long expected) {
         boolean forgotten = attempt.isPresent() && expected <= attempt.takenBefore;
-        retry(attempt, error);
+        if (!attempt.lane.closesHole()) {
+            retry(attempt, error);
+        }
         if (forgotten) {
             changeProducer(attempt.lane, error);
         }

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.core;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Backoff;
 import dev.skein.proto.error.v1.Error;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,7 @@ final class PublishLane {
     private int underWay;
     private boolean congested;
     private boolean rewinding;
+    private boolean closesHole;
     private long resumeAtNanos;
 
     /** Since when nodes have denied the namespace; empty once a publish is taken. */
@@ -168,6 +171,31 @@ final class PublishLane {
     void settleRefused(Attempt attempt, long nowNanos) {
         settle(attempt);
         rewind(nowNanos, Duration.ZERO);
+        closesHole = true;
+    }
+
+    /** Whether it rewinds after a refusal. What was sent behind that is out of order, which is no reason to wait. */
+    boolean closesHole() {
+        return closesHole;
+    }
+
+    /**
+     * Settles and returns the messages that already waited behind a refused attempt, for its channel. Sent one by one, they
+     * would hold up the lane's other channels. It stops at a change, which may join the room, and at what may be a retry.
+     */
+    List<PendingPublish> settleFollowers(Attempt refused) {
+        Channel channel = refused.publishes.get(0).channel;
+        List<PendingPublish> followers = Stream.concat(numbered.stream(), Streams.stream(waiting.publishes()))
+                .filter(publish -> !publish.settled && publish.channel.equals(channel))
+                .takeWhile(publish -> publish.lastRequestBefore < refused.requestId
+                        && !publish.maybeTaken
+                        && !publish.messages.hasChange
+                        && !publish.messages.hasId)
+                .toList();
+        followers.forEach(publish -> publish.settled = true);
+        waiting.removeIf(publish -> publish.settled);
+        removeSettled();
+        return followers;
     }
 
     /** What is open of the attempt has to be sent again. */
@@ -270,6 +298,7 @@ final class PublishLane {
             return false;
         }
         rewinding = false;
+        closesHole = false;
         nextSequence = takenThrough + 1;
         resend.clear();
         for (PendingPublish publish : numbered) {

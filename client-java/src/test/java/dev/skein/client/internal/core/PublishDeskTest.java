@@ -163,6 +163,29 @@ class PublishDeskTest extends PublishDeskScenario {
     }
 
     @Test
+    void aRoomsRefusalEndsTheMessagesThatWaitedForItAndDelaysNoOthers() {
+        start();
+        List<PublishResult.Several> refused = publishTogether(1, 1, 1);
+        refuse(link.takePublishes().get(0), dev.skein.proto.error.v1.Reason.REASON_NOT_PARTICIPANT, Map.of());
+        clock.advance(Duration.ofMillis(1));
+        PublishResult.Several later = publish(1).get(0);
+        List<Publish> sent = link.takePublishes();
+        assertEquals(List.of(1L, 2L, 3L, 4L), sequences(sent));
+
+        refuse(sent.get(0), dev.skein.proto.error.v1.Reason.REASON_NOT_PARTICIPANT, Map.of());
+        sent.subList(1, 4)
+                .forEach(each ->
+                        refuse(each, dev.skein.proto.error.v1.Reason.REASON_SEQUENCE_GAP, Map.of("expected", "1")));
+        clock.advance(Duration.ofMillis(1));
+
+        refused.forEach(
+                each -> assertEquals(Reason.NOT_PARTICIPANT, failure(each).reason()));
+        assertEquals(List.of(1L), sequences(link.takePublishes()));
+        assertFalse(later.isDone());
+        assertEquals(1, counters.messagesUnanswered.get());
+    }
+
+    @Test
     void keepsTheNumberOfAnUnknownPublishWhenALaterOneWasTaken() {
         start();
         publish(1, 1);
