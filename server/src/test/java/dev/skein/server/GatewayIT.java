@@ -187,6 +187,30 @@ class GatewayIT {
     }
 
     @Test
+    void aBodyWithoutAKeyHasALimitedNumberOfChunks() throws IOException {
+        String request = "POST /emulation HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
+        try (Socket most = open(request + "1\r\nx\r\n".repeat(256) + "0\r\n\r\n");
+                Socket more = open(request + "1\r\nx\r\n".repeat(1_000))) {
+            assertTrue(head(most).startsWith("HTTP/1.1 400"));
+            assertTrue(head(more).startsWith("HTTP/1.1 413"));
+        }
+    }
+
+    @Test
+    void aClientThatKeepsWritingToItsHttpStreamIsDisconnected() throws IOException {
+        String connect = "{\"id\":1,\"connect\":{\"token\":\"" + token() + "\"}}";
+        try (Socket socket = open("POST /connection/http_stream HTTP/1.1\r\nHost: x\r\nContent-Length: "
+                + connect.length() + "\r\n\r\n" + connect + "\r\n")) {
+            assertTrue(head(socket).startsWith("HTTP/1.1 200"));
+            socket.getOutputStream()
+                    .write("GET /ready HTTP/1.1\r\nHost: x\r\n\r\n".repeat(40).getBytes(ISO_8859_1));
+
+            String rest = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+            assertFalse(rest.endsWith("0\r\n\r\n"), rest);
+        }
+    }
+
+    @Test
     void aBroadcastMayBeLargerThanWhatOnePublisherHasInFlight() {
         String channels =
                 IntStream.range(0, 80).mapToObj(i -> "\"wide" + i + "\"").collect(Collectors.joining(","));

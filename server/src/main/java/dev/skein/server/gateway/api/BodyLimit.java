@@ -3,6 +3,7 @@ package dev.skein.server.gateway.api;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.server.gateway.http.Answers;
+import dev.skein.server.gateway.http.Unheard;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -27,6 +28,8 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
     private final ByteBudget budget;
     private @Nullable HttpRequest request;
     private long received;
+    private boolean chunked;
+    private int chunks;
     private long reserved;
     private boolean refused;
 
@@ -40,6 +43,8 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
         if (!refused && message instanceof HttpRequest head) {
             request = head;
             received = 0;
+            chunked = HttpUtil.isTransferEncodingChunked(head);
+            chunks = 0;
             check(context, head, head.decoderResult().isSuccess() ? HttpUtil.getContentLength(head, 0L) : 0);
         }
         if (!refused && request != null && message instanceof HttpContent content) {
@@ -47,6 +52,13 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
             check(context, request, received);
         }
         boolean last = message instanceof LastHttpContent;
+        if (request != null
+                && chunked
+                && !last
+                && message instanceof HttpContent
+                && chunks++ == EdgeLimits.BODY_CHUNKS_MAX) {
+            limitChunks(context, request);
+        }
         if (refused) {
             ReferenceCountUtil.release(message);
         } else {
@@ -74,6 +86,20 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
             refused = true;
             Answers.refuseEarly(context, head, answer.status(), answer.text());
         });
+    }
+
+    /** Bodies are decoded before their user is known, so no time slice bounds that work. */
+    private void limitChunks(ChannelHandlerContext context, HttpRequest head) {
+        if (!refused && api.serves(head.uri()) && api.refusalOfKey(head).isEmpty()) {
+            return;
+        }
+        if (!refused) {
+            refused = true;
+            int max = EdgeLimits.BODY_CHUNKS_MAX;
+            String text = Checks.text("chunks of the request body", "more than " + max, "at most " + max);
+            Answers.refuseEarly(context, head, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, text);
+        }
+        Unheard.begin(context.pipeline(), EdgeLimits.API_BODY_BYTES_MAX);
     }
 
     private Optional<ApiResponse> refusal(HttpRequest head, long bytes) {

@@ -26,6 +26,9 @@ public final class EndlessResponse extends ChannelInboundHandlerAdapter {
 
     private static final Logger log = LoggerFactory.getLogger(EndlessResponse.class);
 
+    /** Some clients send an empty line behind their request. */
+    private static final int STRAY_BYTES_MAX = 1 << 10;
+
     /** Who writes it. */
     public interface Writer {
 
@@ -59,6 +62,7 @@ public final class EndlessResponse extends ChannelInboundHandlerAdapter {
             return response;
         }
         context.pipeline().addLast("response", response);
+        Unheard.begin(context.pipeline(), STRAY_BYTES_MAX);
         context.pipeline().remove(RequestDeadline.class);
         context.pipeline().remove(context.handler());
         return response;

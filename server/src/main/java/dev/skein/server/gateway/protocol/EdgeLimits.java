@@ -8,6 +8,9 @@ public final class EdgeLimits {
     /** A frame from a client. Reached: WebSocket close 1009, HTTP 413. */
     public static final int FRAME_BYTES_MAX = 64 << 10;
 
+    /** Chunks of a request body without an API key. Each costs about as much to decode as a kilobyte. Reached: 413. */
+    public static final int BODY_CHUNKS_MAX = 256;
+
     /** The body of a server API request with a valid key. Reached: HTTP 413. */
     public static final int API_BODY_BYTES_MAX = 8 << 20;
 
