@@ -267,7 +267,7 @@ public final class EdgeSession implements Live {
     public void gone() {
         presence.close();
         credential.disconnected();
-        shared.registry().release(this);
+        shared.registry().lingers(this);
         linger(parts.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(EdgeLimits.PUBLISH_TIMEOUT_MILLIS));
     }
 

@@ -123,7 +123,7 @@ final class IncomingCommands {
             frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
             if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(frame)) {
                 // The session goes on until the connection has closed, so earlier publishes are stored.
-                dropWaiting();
+                close();
                 transport.close(Farewell.TOO_BIG);
                 return;
             }

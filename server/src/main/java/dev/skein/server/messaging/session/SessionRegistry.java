@@ -1,5 +1,7 @@
 package dev.skein.server.messaging.session;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
@@ -39,6 +41,11 @@ public final class SessionRegistry {
 
     /** The share that each session of a user is charged to. */
     private final Map<ClientSession, Long> charged = new ConcurrentHashMap<>();
+
+    /** Charged sessions whose clients have gone, by share. */
+    private final Multiset<Long> lingering = ConcurrentHashMultiset.create();
+
+    private final Set<ClientSession> gone = ConcurrentHashMap.newKeySet();
 
     private final Loops loops;
     private final TimeSource time;
@@ -115,7 +122,7 @@ public final class SessionRegistry {
         Error refusal = sessionShares.take(share);
         if (refusal != null) {
             session.evict(withEndpoints(refusal, elsewhere));
-        } else if (sessionShares.held(share) > connectionsMax) {
+        } else if (sessionShares.held(share) - lingering.count(share) > connectionsMax) {
             sessionShares.release(share);
             String text = Checks.text("connections of this user", connectionsMax + 1, "at most " + connectionsMax);
             refusal =
@@ -130,10 +137,20 @@ public final class SessionRegistry {
         return refusal == null;
     }
 
-    /** Undoes {@link #charge}. More than once does no harm. */
-    public void release(ClientSession session) {
+    /** A session outlives its connection. It stays in its user's share of the node, but is no connection any more. */
+    public void lingers(ClientSession session) {
+        Long share = charged.get(session);
+        if (share != null && gone.add(session)) {
+            lingering.add(share);
+        }
+    }
+
+    private void release(ClientSession session) {
         Long share = charged.remove(session);
         if (share != null) {
+            if (gone.remove(session)) {
+                lingering.remove(share);
+            }
             sessionShares.release(share);
         }
     }

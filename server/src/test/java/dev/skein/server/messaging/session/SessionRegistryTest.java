@@ -2,6 +2,7 @@ package dev.skein.server.messaging.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
@@ -168,6 +169,23 @@ class SessionRegistryTest {
         assertEquals(
                 List.of("REASON_OVERLOADED", "", ""),
                 clients.stream().map(each -> each.end).toList());
+    }
+
+    @Test
+    void aSessionThatOutlivesItsConnectionCountsOnlyTowardsTheShareOfTheNode() {
+        int admitted = 0;
+        while (registry.refusal().isEmpty()) {
+            Client client = open(gateway, 1).get(0);
+            if (!registry.charge(client, 7, 1)) {
+                gateway.remove(client);
+                break;
+            }
+            registry.lingers(client);
+            admitted++;
+        }
+
+        assertTrue(admitted > 1 && admitted <= 32, "admitted: " + admitted);
+        assertEquals(Optional.empty(), registry.refusal());
     }
 
     private List<Client> connect(long share, int count) {
