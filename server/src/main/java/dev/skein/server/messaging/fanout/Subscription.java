@@ -257,7 +257,7 @@ public final class Subscription {
                         next - 1,
                         gate == null ? Long.MAX_VALUE : gate.pass().through());
         if (summary != null) {
-            send(summary);
+            send(admission == null ? summary : summary.from(admission.firstSerial()));
         }
         return summary != null;
     }

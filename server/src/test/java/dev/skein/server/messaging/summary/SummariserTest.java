@@ -45,6 +45,28 @@ class SummariserTest {
     }
 
     @Test
+    void aSummaryLeavesOutWhatARoomHidesFromAParticipant() {
+        Summary.Builder whole = Summary.newBuilder();
+        for (long serial : new long[] {4, 7}) {
+            whole.addRoomEventsBuilder().setSerial(serial);
+            whole.addOwnBuilder().setSerial(serial);
+            whole.addTotalsBuilder().setSerial(serial);
+            whole.addExpiriesBuilder().setSerial(serial);
+            whole.addRemovedBuilder().setFirstSerial(serial - 1).setLastSerial(serial + 1);
+        }
+        SharedSummary shared = new SharedSummary(whole);
+        Summary.Builder visible = whole.removeRoomEvents(0)
+                .removeOwn(0)
+                .removeTotals(0)
+                .removeExpiries(0)
+                .removeRemoved(0);
+        visible.getRemovedBuilder(0).setFirstSerial(7);
+
+        assertEquals(visible.build(), shared.from(7).summary());
+        assertSame(shared, shared.from(3));
+    }
+
+    @Test
     void tenThousandReactionsInASecondMakeFiveSummariesAndFiveReads() {
         for (int user = 0; user < 10_000; user++) {
             react("u" + user, 1, "up");
