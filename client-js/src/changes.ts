@@ -1,6 +1,6 @@
 import { check, type SkeinError, toError } from './errors.js';
 import {
-  type ChangeKind, copyData, type Message, type Page, type Position, toMessage, toPosition, type WireMessage,
+  type ChangeKind, copyData, type Message, type Page, type Position, ROOM_KIND, toMessage, toPosition, type WireMessage,
   type WirePosition,
 } from './messages.js';
 import { checkRoomChange, type RoomChange, toWireRoomChange } from './room-change.js';
@@ -8,7 +8,7 @@ import { checkRoomChange, type RoomChange, toWireRoomChange } from './room-chang
 /** What to do to an earlier message, in a namespace with changes. */
 export interface Change {
   kind: ChangeKind;
-  /** The serial of the original message; 0 with `room`. */
+  /** The serial of the original message; 0 for a room change. */
   target: number;
   /** With `react` and `unreact`: up to 64 bytes, such as an emoji. */
   reaction?: string;
@@ -18,7 +18,7 @@ export interface Change {
   moderator?: boolean;
   /** In which the target was seen, since a restore or a forced recovery may reuse serials. */
   epoch?: string;
-  /** With `room`. `rooms.change` is the shorter way to send one. */
+  /** Set for a room change, whose `kind` is none of the declared ones. Send one with `rooms.change`. */
   room?: RoomChange;
 }
 
@@ -92,9 +92,9 @@ const TEXT_LENGTH_MAX = 64;
 
 /** A checked copy. A misspelt option is refused, because it might be a condition. */
 export function copyChange(change: Change): Change {
-  if (change.kind === 'room') {
+  if (change.kind === ROOM_KIND) {
     checkRoomChange(change.room);
-    return { kind: 'room', target: 0, room: copyData(change.room) as RoomChange };
+    return { kind: ROOM_KIND, target: 0, room: copyData(change.room) as RoomChange };
   }
   const { kind, target, reaction, expectedVersion, moderator, epoch, ...rest } = change;
   const unknown = Object.keys(rest);

@@ -19,7 +19,13 @@ export interface Author {
   channelInfo?: unknown;
 }
 
-export type ChangeKind = 'edit' | 'append' | 'delete' | 'react' | 'unreact' | 'read' | 'room';
+export type ChangeKind = 'edit' | 'append' | 'delete' | 'react' | 'unreact' | 'read';
+
+/**
+ * The kind of a room change. It occurs only in namespaces with participants, and is not in `ChangeKind`, so that a
+ * program that handles each of those still compiles. Test for `change.room` instead.
+ */
+export const ROOM_KIND = 'room' as string as ChangeKind;
 
 export interface Message<T = unknown> {
   /** 0 for an ephemeral message. */
@@ -119,7 +125,7 @@ export function toReceipt(wire: WireReceipt): Receipt {
 export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {} }: WireMessage): Message<T> {
   const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...rest } = tags;
   const { 'skein-edge-moderator': forAll, ...own } = rest;
-  const room = kind === 'room' && { room: toRoomChange(data as WireRoomChange) };
+  const room = kind === ROOM_KIND && { room: toRoomChange(data as WireRoomChange) };
   const more = { ...(forAll && { moderator: true }), ...room };
   return {
     serial: offset ?? 0,

@@ -1,5 +1,5 @@
 import type { Change } from './changes.js';
-import type { Position } from './messages.js';
+import { type Position, ROOM_KIND } from './messages.js';
 import type { RoomChange } from './room-change.js';
 import {
   type ParticipantPage, type ReactionPage, type RoomDetails, type RoomPage, toParticipantPage, toRoomDetails,
@@ -39,7 +39,7 @@ export class Rooms<R extends Position = Position> {
 
   /** Publishes a room change exactly once. One that would change nothing succeeds, and is not stored. */
   change(channel: string, change: RoomChange): Promise<R> {
-    return this.calls.change(channel, { kind: 'room', target: 0, room: change });
+    return this.calls.change(channel, { kind: ROOM_KIND, target: 0, room: change });
   }
 
   /** Opens the user's conversation with another, and resolves to its channel. Both always get the same one. */

@@ -1,4 +1,4 @@
-import type { Position } from '../messages.js';
+import { type Position, ROOM_KIND } from '../messages.js';
 import type { RoomChange } from '../room-change.js';
 import { type RoomCalls, Rooms } from '../rooms.js';
 import type { PublishOptions, SkeinApi } from './api.js';
@@ -22,6 +22,6 @@ export class ApiRooms extends Rooms {
 
   /** With the `id` of an earlier call, it does not undo what has happened since. */
   override change(channel: string, change: RoomChange, { id }: Pick<PublishOptions, 'id'> = {}): Promise<Position> {
-    return this.api.change(channel, { kind: 'room', target: 0, room: change }, { id, user: this.user });
+    return this.api.change(channel, { kind: ROOM_KIND, target: 0, room: change }, { id, user: this.user });
   }
 }
