@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A change of a room or of one of its participants. Send it with {@link dev.skein.client.rooms.Rooms#change}.
+ * A change of a room or of one of its participants. Send it with {@link dev.skein.client.Rooms#change}.
  *
  * @param user whom it concerns; empty if that is its author
  * @param role for {@link Action#ADD} and {@link Action#SET_ROLE}

@@ -6,7 +6,6 @@ import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.recovery.Recovery;
-import dev.skein.client.rooms.Rooms;
 import dev.skein.client.topology.Regions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

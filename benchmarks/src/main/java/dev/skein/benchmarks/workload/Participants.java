@@ -17,10 +17,9 @@ import dev.skein.client.Credential;
 import dev.skein.client.FoldedQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.RoomChange;
+import dev.skein.client.RoomQuery;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.RoomOptions;
-import dev.skein.client.rooms.RoomQuery;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import java.io.IOException;
@@ -100,7 +99,9 @@ final class Participants implements OwnWorkload {
 
         Figures measure(Settings settings) throws IOException {
             BlockingClient.await(service.admin()
-                    .createNamespace(NamespaceSpec.named(namespace).withShards(shape.shards()).withParticipants()));
+                    .createNamespace(NamespaceSpec.named(namespace)
+                            .withShards(shape.shards())
+                            .withParticipants()));
             createRooms();
             add("small", 1, SMALL_ROOM);
             // The first half fills the caches, which are bounded, so that the second shows what grows.

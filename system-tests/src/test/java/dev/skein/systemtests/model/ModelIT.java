@@ -1,16 +1,16 @@
 package dev.skein.systemtests.model;
 
-import dev.skein.client.Change;
-import dev.skein.client.RoomChange;
-import dev.skein.systemtests.model.reference.RoomModel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.skein.client.Change;
+import dev.skein.client.RoomChange;
 import dev.skein.local.process.Progress;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.readers.OpenRooms;
 import dev.skein.systemtests.model.reference.GroupModel;
 import dev.skein.systemtests.model.reference.Policy;
+import dev.skein.systemtests.model.reference.RoomModel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,41 +79,41 @@ class ModelIT {
     }
 
     @Test
-@Tag("slow")
-void participantsOutliveTheirChanges(@TempDir Path directory) throws IOException {
-String room = "red:room.1";
-List<Operation> steps = List.of(
-new Operation.CreateNamespace("red", 2, new Policy(3, false, 0, false, false), true, true, true, true),
-byAnn(room, RoomChange.create().withHideHistory(true)),
-new Operation.Say(Site.US, room, "ann"),
-byAnn(room, RoomChange.add("bob")),
-byAnn("red:" + RoomModel.DIRECT, RoomChange.of(RoomChange.Action.OPEN_DIRECT, "bob")),
-new Operation.Publish(Site.US, room, 4, "", 0, false),
-new Operation.ChangeMessage(Site.US, room, 0, Change.Kind.READ, "ann", false, true),
-byAnn(room, RoomChange.markUnread()),
-new Operation.ChangeMessage(Site.US, room, 1, Change.Kind.READ, "ann", false, true),
-byAnn(room, RoomChange.mute("bob", MessageSteps.hours(1))),
-new Operation.Say(Site.GATEWAY, room, "bob"),
-new Operation.Backup(Site.US),
-byAnn(room, RoomChange.ban("bob")),
-byAnn(room, RoomChange.add("cy")),
-new Operation.Backup(Site.US),
-new Operation.Restore("red", "blue", 1, 1, true),
-new Operation.Delete(Site.US, room, 0, 0, false),
-new Operation.Restart(Site.STORAGE, true),
-new Operation.Restore("red", "red", 3, 1, false),
-new Operation.BeginOutage(Site.EU_B),
-byAnn(room, RoomChange.remove("bob")),
-new Operation.Recover(),
-new Operation.EraseUser(Site.US, "bob"));
-assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
-}
+    @Tag("slow")
+    void participantsOutliveTheirChanges(@TempDir Path directory) throws IOException {
+        String room = "red:room.1";
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 2, new Policy(3, false, 0, false, false), true, true, true, true),
+                byAnn(room, RoomChange.create().withHideHistory(true)),
+                new Operation.Say(Site.US, room, "ann"),
+                byAnn(room, RoomChange.add("bob")),
+                byAnn("red:" + RoomModel.DIRECT, RoomChange.of(RoomChange.Action.OPEN_DIRECT, "bob")),
+                new Operation.Publish(Site.US, room, 4, "", 0, false),
+                new Operation.ChangeMessage(Site.US, room, 0, Change.Kind.READ, "ann", false, true),
+                byAnn(room, RoomChange.markUnread()),
+                new Operation.ChangeMessage(Site.US, room, 1, Change.Kind.READ, "ann", false, true),
+                byAnn(room, RoomChange.mute("bob", MessageSteps.hours(1))),
+                new Operation.Say(Site.GATEWAY, room, "bob"),
+                new Operation.Backup(Site.US),
+                byAnn(room, RoomChange.ban("bob")),
+                byAnn(room, RoomChange.add("cy")),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "blue", 1, 1, true),
+                new Operation.Delete(Site.US, room, 0, 0, false),
+                new Operation.Restart(Site.STORAGE, true),
+                new Operation.Restore("red", "red", 3, 1, false),
+                new Operation.BeginOutage(Site.EU_B),
+                byAnn(room, RoomChange.remove("bob")),
+                new Operation.Recover(),
+                new Operation.EraseUser(Site.US, "bob"));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
+    }
 
-private static Operation byAnn(String room, RoomChange change) {
-return new Operation.ChangeRoom(Site.GATEWAY, room, "ann", true, change);
-}
+    private static Operation byAnn(String room, RoomChange change) {
+        return new Operation.ChangeRoom(Site.GATEWAY, room, "ann", true, change);
+    }
 
-private static void run(Seed seed, Path directory, Optional<Path> clientJs) throws IOException {
+    private static void run(Seed seed, Path directory, Optional<Path> clientJs) throws IOException {
         Trial.run(seed.sequence(), directory, clientJs, Progress.timed())
                 .ifPresent(failure -> fail(
                         "step %d: %s; to shrink it: scripts/model --seed %d --steps %d"

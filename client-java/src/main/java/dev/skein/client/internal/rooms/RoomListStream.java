@@ -3,13 +3,13 @@ package dev.skein.client.internal.rooms;
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
+import dev.skein.client.RoomListListener;
+import dev.skein.client.RoomListWatch;
+import dev.skein.client.RoomQuery;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.pattern.PatternContext;
-import dev.skein.client.rooms.RoomListListener;
-import dev.skein.client.rooms.RoomListWatch;
-import dev.skein.client.rooms.RoomQuery;
 import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.RoomListUpdate;
 import dev.skein.proto.client.v1.RoomsGrpc;
@@ -111,7 +111,7 @@ final class RoomListStream implements RoomListWatch {
         RoomQuery pages = new RoomQuery(request.getNamespace(), "", request.getLimit(), true);
         try {
             if (!silenced) {
-                listener.updated(new dev.skein.client.rooms.RoomListUpdate(
+                listener.updated(new dev.skein.client.RoomListUpdate(
                         update.getReset(),
                         RoomResults.listed(update.getRoomsList()),
                         update.getRemovedList(),

@@ -1,9 +1,9 @@
 package dev.skein.client.internal.rooms;
 
+import dev.skein.client.RoomListListener;
+import dev.skein.client.RoomListWatch;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.pattern.PatternContext;
-import dev.skein.client.rooms.RoomListListener;
-import dev.skein.client.rooms.RoomListWatch;
 import dev.skein.proto.client.v1.WatchRoomsRequest;
 import io.grpc.Channel;
 import java.util.HashSet;

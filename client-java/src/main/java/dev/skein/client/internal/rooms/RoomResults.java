@@ -1,12 +1,12 @@
 package dev.skein.client.internal.rooms;
 
+import dev.skein.client.ListedRoom;
+import dev.skein.client.Participant;
+import dev.skein.client.Room;
+import dev.skein.client.RoomQuery;
 import dev.skein.client.internal.core.MessageReader;
 import dev.skein.client.internal.core.RoomWire;
 import dev.skein.client.internal.core.Wire;
-import dev.skein.client.rooms.ListedRoom;
-import dev.skein.client.rooms.Participant;
-import dev.skein.client.rooms.Room;
-import dev.skein.client.rooms.RoomQuery;
 import dev.skein.proto.client.v1.Position;
 import java.time.Instant;
 import java.util.List;

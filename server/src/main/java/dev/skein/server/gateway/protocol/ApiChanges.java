@@ -39,7 +39,7 @@ public final class ApiChanges {
                 "one that publish or history has returned");
         Change.Builder parsed = Change.newBuilder();
         if (change.hasRoom() || kind == ChangeKind.CHANGE_KIND_ROOM) {
-            parsed.setRoom(ApiRooms.parse(change.getRoom()));
+            parsed.setRoom(ApiRoomChanges.parse(change.getRoom()));
         }
         return parsed.setKind(kind)
                 .setTarget(change.getTarget())
@@ -61,7 +61,7 @@ public final class ApiChanges {
     public static ApiChange written(Change change) {
         ApiChange.Builder written = ApiChange.newBuilder();
         if (change.hasRoom()) {
-            written.setRoom(ApiRooms.written(change.getRoom()));
+            written.setRoom(ApiRoomChanges.written(change.getRoom()));
         }
         return written.setKind(ChangeKinds.word(change.getKind()))
                 .setTarget(change.getTarget())

@@ -1,72 +1,23 @@
 package dev.skein.server.gateway.protocol;
 
 import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
-import dev.skein.core.Checks;
-import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.DescribeRoomResponse;
 import dev.skein.proto.client.v1.ListParticipantsResponse;
 import dev.skein.proto.client.v1.ListedRoom;
 import dev.skein.proto.client.v1.Participant;
 import dev.skein.proto.client.v1.Room;
-import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.edge.v1.ApiListedRoom;
 import dev.skein.proto.edge.v1.ApiParticipant;
 import dev.skein.proto.edge.v1.ApiParticipantsResult;
 import dev.skein.proto.edge.v1.ApiRoom;
-import dev.skein.proto.edge.v1.ApiRoomChange;
 import dev.skein.proto.edge.v1.ApiRoomResult;
 import dev.skein.wire.RoomChanges;
 import java.util.List;
 
-/** Rooms and their changes in the gateway's JSON. */
+/** Rooms and their participants in the gateway's JSON. */
 public final class ApiRooms {
 
     private ApiRooms() {}
-
-    /** @throws IllegalArgumentException if the action or the role is invalid */
-    static RoomChange parse(ApiRoomChange written) {
-        RoomChange.Builder change = RoomChange.newBuilder()
-                .setAction(RoomChanges.action(written.getAction())
-                        .orElseThrow(() -> invalid("action", written.getAction(), RoomChanges.ACTIONS)))
-                .setUser(written.getUser())
-                .setMuteMs(written.getMuteMs());
-        if (!written.getRole().isEmpty()) {
-            change.setRole(RoomChanges.role(written.getRole())
-                    .orElseThrow(() -> invalid("role", written.getRole(), RoomChanges.ROLES)));
-        }
-        if (written.hasOpen()) {
-            change.setOpen(written.getOpen());
-        }
-        if (written.hasHideHistory()) {
-            change.setHideHistory(written.getHideHistory());
-        }
-        if (!written.getDescription().isEmpty()) {
-            change.setDescription(written.getDescription().toStringUtf8());
-        }
-        return change.build();
-    }
-
-    /** The text of a room change, wherever it is shown as JSON. */
-    public static ByteString json(RoomChange change) {
-        return ByteString.copyFrom(Codecs.JSON.write(written(change)));
-    }
-
-    static ApiRoomChange written(RoomChange change) {
-        ApiRoomChange.Builder written = ApiRoomChange.newBuilder()
-                .setAction(RoomChanges.word(change.getAction()))
-                .setUser(change.getUser())
-                .setRole(RoomChanges.word(change.getRole()))
-                .setMuteMs(change.getMuteMs())
-                .setDescription(change.getDescriptionBytes());
-        if (change.hasOpen()) {
-            written.setOpen(change.getOpen());
-        }
-        if (change.hasHideHistory()) {
-            written.setHideHistory(change.getHideHistory());
-        }
-        return written.build();
-    }
 
     public static ApiRoomResult described(DescribeRoomResponse response) {
         return ApiRoomResult.newBuilder()
@@ -126,9 +77,5 @@ public final class ApiRooms {
                 .setMutedUntil(participant.getMutedUntilMs())
                 .setRead(participant.getRead())
                 .build();
-    }
-
-    private static IllegalArgumentException invalid(String field, String value, String expected) {
-        return new IllegalArgumentException(Checks.text("change.room." + field, Printable.excerpt(value), expected));
     }
 }

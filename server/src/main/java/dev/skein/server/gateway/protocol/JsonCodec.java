@@ -11,7 +11,6 @@ import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.server.runtime.JsonText;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -117,13 +116,7 @@ public final class JsonCodec implements Codec {
 
     /** A message of any type. */
     public byte[] write(Message message) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator out = factory.createGenerator(bytes)) {
-            JsonFields.write(out, message);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return bytes.toByteArray();
+        return JsonFields.bytes(message);
     }
 
     /** Data is a text then, so that a difference can be one; one that is no text can't be sent. */

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.protocol;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -21,7 +22,9 @@ import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.HistoryResult;
 import dev.skein.proto.edge.v1.PresenceResult;
 import dev.skein.proto.edge.v1.PresenceStatsResult;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -62,7 +65,19 @@ public final class JsonFields {
         FieldDescriptor find(MessageOrBuilder into, String name, boolean isNull);
     }
 
+    private static final JsonFactory FACTORY = new JsonFactory();
+
     private JsonFields() {}
+
+    static byte[] bytes(Message message) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+            write(out, message);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
 
     private static List<FieldDescriptor> fields(Descriptor type, String... names) {
         return Stream.of(names).map(type::findFieldByName).toList();

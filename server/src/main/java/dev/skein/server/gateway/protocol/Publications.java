@@ -117,7 +117,7 @@ public final class Publications {
 
     private static ByteString payload(MessageBody body) {
         if (ChangeKinds.isOfRoom(body.getChange())) {
-            return ApiRooms.json(body.getChange().getRoom());
+            return ApiRoomChanges.json(body.getChange().getRoom());
         }
         return ChangeKinds.hasPayload(body.getChange()) ? body.getPayload() : NO_PAYLOAD;
     }

@@ -58,7 +58,7 @@ public final class SummaryPushes {
         summary.getRoomEventsList().forEach(event -> written.addRoomEventsBuilder()
                 .setOffset(event.getSerial())
                 .setAuthor(event.getAuthor())
-                .setRoom(ApiRooms.written(event.getChange())));
+                .setRoom(ApiRoomChanges.written(event.getChange())));
         return written.setMoreRoomEvents(summary.getMoreRoomEvents());
     }
 
@@ -69,7 +69,7 @@ public final class SummaryPushes {
                 .setTarget(own.getChange().getTarget())
                 .setReaction(own.getChange().getReaction());
         return own.getChange().hasRoom()
-                ? written.setRoom(ApiRooms.written(own.getChange().getRoom()))
+                ? written.setRoom(ApiRoomChanges.written(own.getChange().getRoom()))
                 : written;
     }
 }

@@ -1,6 +1,5 @@
 package dev.skein.server.messaging.room;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
@@ -77,7 +76,7 @@ record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requ
                     .sorted(RoomOrder.LATEST_FIRST)
                     .limit(limit)
                     .toList();
-            String next = ranked.found.size() > limit ? cursor(Iterables.getLast(page)) : "";
+            String next = ranked.found.size() > limit ? cursor(page.get(limit - 1)) : "";
             return listed(page.stream().map(RankedRoom::getChannel).toList())
                     .thenApply(listed -> ListRoomsResponse.newBuilder()
                             .addAllRooms(listed.found.stream()

@@ -1,6 +1,5 @@
 package dev.skein.systemtests.model.readers;
 
-import dev.skein.systemtests.model.reference.RoomView;
 import static dev.skein.systemtests.model.nodes.Calls.await;
 import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Calls.retry;
@@ -20,6 +19,7 @@ import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Model;
 import dev.skein.systemtests.model.reference.RoomModel;
+import dev.skein.systemtests.model.reference.RoomView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -137,12 +137,15 @@ public final class Readers implements AutoCloseable {
             String where = " of " + channel + " for " + user + " at " + node.site();
             compare("folded history" + where, () -> GrpcReads.folded(node.client(), channel, user), fold.lines());
             // Only participants have a count, and it begins where they joined.
-List<Long> expected = model.hasParticipants(channel) ? new RoomView(fold.channel(), user).listed().map(room -> List.of(fold.read(), room.unread())).orElse(List.of(0L, 0L)) : List.of(fold.read(), fold.unread());
-Unread unread = retry(() -> await(node.client().unread(user, List.of(channel))))
+            List<Long> expected = model.hasParticipants(channel)
+                    ? new RoomView(fold.channel(), user)
+                            .listed()
+                            .map(room -> List.of(fold.read(), room.unread()))
+                            .orElse(List.of(0L, 0L))
+                    : List.of(fold.read(), fold.unread());
+            Unread unread = retry(() -> await(node.client().unread(user, List.of(channel))))
                     .get(0);
-            expectEqual(
-                    "marker and unread count" + where,
-                    List.of(unread.read(), (long) unread.count()), expected);
+            expectEqual("marker and unread count" + where, List.of(unread.read(), (long) unread.count()), expected);
         }
     }
 

@@ -4,8 +4,8 @@ import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 
-import dev.skein.client.rooms.RoomListUpdate;
-import dev.skein.client.rooms.RoomListWatch;
+import dev.skein.client.RoomListUpdate;
+import dev.skein.client.RoomListWatch;
 import dev.skein.systemtests.model.nodes.Node;
 import dev.skein.systemtests.model.nodes.Nodes;
 import dev.skein.systemtests.model.nodes.Site;

@@ -1,4 +1,4 @@
-package dev.skein.client.rooms;
+package dev.skein.client;
 
 /**
  * Which of a user's rooms to list.

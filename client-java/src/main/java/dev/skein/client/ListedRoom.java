@@ -1,6 +1,5 @@
-package dev.skein.client.rooms;
+package dev.skein.client;
 
-import dev.skein.client.FoldedMessage;
 import java.time.Instant;
 import java.util.Optional;
 

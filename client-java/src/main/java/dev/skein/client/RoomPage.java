@@ -1,4 +1,4 @@
-package dev.skein.client.rooms;
+package dev.skein.client;
 
 import java.util.List;
 import java.util.Optional;

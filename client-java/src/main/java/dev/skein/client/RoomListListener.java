@@ -1,4 +1,4 @@
-package dev.skein.client.rooms;
+package dev.skein.client;
 
 /** Gets the updates of a user's list on the callback executor, one at a time and in order. */
 @FunctionalInterface

@@ -1,6 +1,5 @@
-package dev.skein.client.rooms;
+package dev.skein.client;
 
-import dev.skein.client.Position;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,5 @@
-package dev.skein.client.rooms;
+package dev.skein.client;
 
-import dev.skein.client.Receipt;
-import dev.skein.client.RoomChange;
 import java.util.concurrent.CompletableFuture;
 
 /**
