@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.core.Limits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,6 +211,27 @@ class ParticipantsIT {
         assertEquals(DENIED, code(change(ann, name, "'add','user':'eve'")));
         assertOk(change(bob, name, "'ban','user':'ann'"));
         assertEquals(CONFLICT, code(change(ann, name, "'open_direct','user':'bob'")));
+
+        assertOk(change(bob, name, "'unban','user':'ann'"));
+        assertOk(change(bob, name, "'open_direct','user':'ann'"));
+        assertEquals(NOT_PARTICIPANT, code(call(ann, "room", channel(name))));
+        assertOk(change(ann, name, "'open_direct','user':'bob'"));
+        assertOk(call(ann, "room", channel(name)));
+    }
+
+    @Test
+    void aUserHasALimitedNumberOfWatches() {
+        List<AccessProbe> watches = new ArrayList<>();
+        try {
+            while (watches.size() <= Limits.ROOM_WATCHES_MAX) {
+                AccessProbe watch = cluster.storage.rpc(
+                        "Rooms/WatchRooms", AccessCluster.ROOT, "namespace: '" + namespace + "' user: 'bob'");
+                watches.add(watch);
+                watch.await(watches.size() <= Limits.ROOM_WATCHES_MAX ? "reset" : "watches of this user's list: 33");
+            }
+        } finally {
+            watches.forEach(AccessProbe::close);
+        }
     }
 
     @Test

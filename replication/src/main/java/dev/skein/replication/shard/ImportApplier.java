@@ -59,7 +59,7 @@ record ImportApplier(
             List<Keyed> keyed = new ArrayList<>();
             unused = addMessages(batch, entry, keyed);
             batch.getChannelsList()
-                    .forEach(state -> runs.extend(state.getChannel(), state.getLastSerial(), state.getTrimmedTimeMs()));
+                    .forEach(state -> runs.extend(state.getChannel(), lastSerial(state), state.getTrimmedTimeMs()));
             runs.endEntry();
             if (batch.getSupersede()) {
                 keyed.forEach(
@@ -81,6 +81,11 @@ record ImportApplier(
         progress.digest.add(progress.importedThrough);
         return refusal.<CommandOutcome>map(CommandOutcome.Refused::new)
                 .orElse(new CommandOutcome.Imported(progress.importedThrough));
+    }
+
+    /** A room is restored even if none of its messages is, and its creation had a serial. */
+    private static long lastSerial(ChannelState state) {
+        return Math.max(state.getLastSerial(), state.hasRoom() ? 1 : 0);
     }
 
     private Optional<Error> refusal(ImportBatch batch) {
@@ -180,7 +185,7 @@ record ImportApplier(
                 head.lastSerial);
         state.getGapsList().forEach(gap -> hide(channel, gap, head.lastSerial));
         if (progress.hasParticipants()) {
-            rooms.restore(state, head.lastSerial);
+            rooms.restore(state, head.lastSerial, runs.newestMillis(head));
         }
         if (state.getEpochsCount() > 0) {
             runs.descend(channel, state.getEpochsList());

@@ -104,6 +104,9 @@ record SectionApplier(
     private Publication publish(SectionView section, ChannelKey[] keys, int ordinal, int from) {
         Publication ofRoom = progress.hasParticipants() ? rooms.check(section) : null;
         if (ofRoom != null && !isRepeat(section, keys, from)) {
+            if (ofRoom instanceof Publication.Taken) {
+                rememberId(section, keys[0]);
+            }
             return ofRoom;
         }
         Optional<Error> denial = denial(section, keys, from);
@@ -115,8 +118,10 @@ record SectionApplier(
                 && known(section, keys, 0) == 0
                 && !RoomTable.isRoomChange(section)) {
             Publication settled = changes.check(keys[0], section.message(0));
-            boolean clearsUnread =
-                    settled instanceof Publication.Taken && progress.hasParticipants() && rooms.clearsUnread(section);
+            boolean clearsUnread = settled instanceof Publication.Taken
+                    && progress.hasParticipants()
+                    && rooms.clearsUnread(section)
+                    && !changes.movesMarkerBack(keys[0], section.message(0));
             if (settled != null && !clearsUnread) {
                 return settled;
             }
@@ -137,6 +142,15 @@ record SectionApplier(
             }
         }
         return new Publication.Taken(receipts.build());
+    }
+
+    /** A room change without effect is not stored, but its retry must not take effect later. */
+    private void rememberId(SectionView section, ChannelKey channel) {
+        WireReader reader = section.reader();
+        ByteString id = ids.idOf(section, 0, reader);
+        if (!id.isEmpty()) {
+            ids.remember(channel, ids.storedId(section, 0, id, reader), channels.lastSerial(section.channel(0)));
+        }
     }
 
     /** A section that has only duplicates is never limited. */

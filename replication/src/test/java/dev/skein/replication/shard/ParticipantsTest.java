@@ -93,6 +93,37 @@ final class ParticipantsTest {
     }
 
     @Test
+    void theLateRetryOfAChangeWithoutEffectHasNoneEither() {
+        createWithBob();
+        PublishSection.Builder add =
+                section(ROOM, change("", ROOM_ACTION_ADD, "bob").setMessageId("once"));
+        assertEquals("=2", send(add));
+        send(byUser(ROOM, change("ann", ROOM_ACTION_REMOVE, "bob")));
+
+        assertEquals("=2", send(add));
+        assertEquals(List.of(), rooms(shard, "bob"));
+    }
+
+    @Test
+    void aServiceDoesNotTakeAUsersRoomForItsOwn() {
+        assertEquals("1", send(byUser(ROOM, change("eve", ROOM_ACTION_CREATE, ""))));
+        assertEquals("=1", send(byUser(ROOM, change("eve", ROOM_ACTION_CREATE, ""))));
+
+        assertEquals("ROOM_CONFLICT", send(section(ROOM, change("", ROOM_ACTION_CREATE, ""))));
+    }
+
+    @Test
+    void aLateMarkerNeitherMovesBackNorClearsTheUnreadFlag() {
+        createWithBob();
+        sendAll(List.of(byUser(ROOM, message("ann", "three")), byUser(ROOM, message("ann", "four"))));
+        send(byUser(ROOM, ChangingShard.change("bob", "read", 4, "")));
+        send(byUser(ROOM, change("bob", RoomAction.ROOM_ACTION_MARK_UNREAD, "")));
+
+        assertEquals("=5", send(byUser(ROOM, ChangingShard.change("bob", "read", 3, ""))));
+        assertEquals("7", send(byUser(ROOM, ChangingShard.change("bob", "read", 4, ""))));
+    }
+
+    @Test
     void aUserWhoIsForgottenLeavesNoRow() {
         createWithBob();
         long withBob = room.rows(Keys.PARTICIPANTS, Keys.USER_ROOMS);

@@ -40,10 +40,12 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages, RoomSteps ro
         String user = (revises && !moderates) || step.kind() == Change.Kind.DELETE ? target.user() : step.user();
         // If a time to live and the age pass together, it is open whether the change's dead letter stays.
         Item item = messages.changeItem(user, change, step.poison() && revises && target.expiryHour() == Item.NEVER);
-        boolean movesBack = step.kind() == Change.Kind.READ && line.serial() <= fold.read();
+        boolean clearsUnread =
+                line.serial() == fold.read() && fold.channel().room().isMarkedUnread(user);
+        boolean movesBack = step.kind() == Change.Kind.READ && line.serial() <= fold.read() && !clearsUnread;
         rooms.write(step.via(), step.channel(), item, step.byUser() && !user.isEmpty())
                 .ifPresent(receipt -> {
-                    if (movesBack && !fold.channel().room().isMarkedUnread(user)) {
+                    if (movesBack) {
                         expect(receipt.duplicate(), "receipt of a marker that moves back", receipt, "a duplicate");
                     } else {
                         messages.record(step.channel(), receipt.serial(), item);

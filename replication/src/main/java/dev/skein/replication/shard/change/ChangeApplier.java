@@ -73,6 +73,12 @@ public final class ChangeApplier implements RemovalListener {
         return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, message)).verdict();
     }
 
+    /** Whether a read marker names an earlier message than its user's present one. */
+    public boolean movesMarkerBack(ChannelKey channel, ByteString body) {
+        Label label = Label.of(channel, MessageFields.decode(body));
+        return label.target() < new ChangeRows(writes, channels.head(channel.toString())).readThrough(label.user());
+    }
+
     /** Messages of a section have just got their serials, from this one on. */
     public void stored(ChannelKey channel, SectionView section, Slice slice, long firstSerial) {
         ChannelHead head = channels.head(channel.toString());

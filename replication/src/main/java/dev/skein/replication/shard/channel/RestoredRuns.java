@@ -72,7 +72,7 @@ public final class RestoredRuns {
         }
         ChannelHead head = growing(channel);
         if (lastSerial > head.lastSerial) {
-            skipTo(head, lastSerial, head.isEmpty() ? 0 : newestRun(head).timeMillis());
+            skipTo(head, lastSerial, newestMillis(head));
         }
         // An empty channel's idle time counts from this.
         long trimmed = trimmedMillis == 0 && head.isEmpty() ? progress.logTime : trimmedMillis;
@@ -95,6 +95,11 @@ public final class RestoredRuns {
         newest.clear();
         indexed.clear();
         newestMillis = 0;
+    }
+
+    /** The time of a channel's newest message; 0 if it has none. */
+    public long newestMillis(ChannelHead head) {
+        return head.isEmpty() ? 0 : newestRun(head).timeMillis();
     }
 
     private Run newestRun(ChannelHead head) {

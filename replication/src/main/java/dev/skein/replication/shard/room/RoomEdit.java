@@ -87,7 +87,7 @@ final class RoomEdit {
             }
             case ROOM_ACTION_LEAVE, ROOM_ACTION_REMOVE -> edit(subject, this::expel);
             case ROOM_ACTION_BAN -> edit(subject, user -> expel(user).setBanned(true));
-            case ROOM_ACTION_UNBAN -> edit(subject, ParticipantRecord.Builder::clearBanned);
+            case ROOM_ACTION_UNBAN -> edit(subject, this::unban);
             case ROOM_ACTION_FORGET -> edit(subject, ParticipantRecord.Builder::clear);
             case ROOM_ACTION_SET_ROLE -> {
                 requireNotDirect();
@@ -116,11 +116,15 @@ final class RoomEdit {
             }
             return;
         }
-        boolean isOwn = author.isEmpty() || rows.participant(channel, author).getRole() == RoomRole.ROOM_ROLE_OWNER;
+        // A backend must not take a room that somebody else has prepared for the one that it has created.
+        boolean isOwn = author.isEmpty()
+                ? room.getParticipants() == 0
+                : room.getParticipants() == 1
+                        && rows.participant(channel, author).getRole() == RoomRole.ROOM_ROLE_OWNER;
         require(isOwn && !changesRoom(), "channel", channel, "a name that no room has");
     }
 
-    /** Opening a conversation does not lift the author's ban of the other user. */
+    /** A user whom the author has blocked is not brought back, even after the ban is lifted. */
     private void openDirect() {
         String name = RoomChanges.directName(author, subject);
         require(name().equals(name), "channel", channel, "the one named " + name);
@@ -128,9 +132,16 @@ final class RoomEdit {
             room.setDirect(true);
         }
         admit(author, RoomRole.ROOM_ROLE_MEMBER);
-        if (!subject.equals(author) && !rows.participant(channel, subject).getBanned()) {
+        ParticipantRecord other = rows.participant(channel, subject);
+        if (!subject.equals(author) && !other.getBanned() && !other.getStaysOut()) {
             admit(subject, RoomRole.ROOM_ROLE_MEMBER);
         }
+    }
+
+    /** A user who could ban the other again after each message could never be blocked in return. */
+    private void unban(ParticipantRecord.Builder user) {
+        user.setStaysOut(user.getStaysOut() || (user.getBanned() && room.getDirect()))
+                .clearBanned();
     }
 
     private void configure() {
@@ -156,6 +167,7 @@ final class RoomEdit {
         if (!takesPart(present)) {
             checkLimits(name);
             edit(name, user -> user.setRole(role)
+                    .clearStaysOut()
                     .setJoinedSerial(serial)
                     .setJoinedMs(progress.logTime)
                     .setHistoryHidden(room.getHideHistory()));

@@ -93,7 +93,7 @@ public final class RoomTable implements RemovalListener {
                 && ChangeKinds.isOfRoom(MessageFields.decode(section.message(0)).getChange());
     }
 
-    /** Whether it is a read marker that must be stored even if it passes no message. */
+    /** Whether it is a read marker whose author has flagged the room. */
     public boolean clearsUnread(SectionView section) {
         MessageBody body = MessageFields.decode(section.message(0));
         return ChangeKinds.isMarker(body.getChange())
@@ -124,8 +124,8 @@ public final class RoomTable implements RemovalListener {
         }
     }
 
-    /** Takes a record of a restore, whose channel ends at this serial. A room's own record comes first. */
-    public void restore(ChannelState state, long lastSerial) {
+    /** Takes a record of a restore, whose channel ends at this serial and time. A room's own record comes first. */
+    public void restore(ChannelState state, long lastSerial, long lastMillis) {
         String channel = state.getChannel();
         RoomRecord stored = rows.room(channel);
         if (stored == null && !state.hasRoom()) {
@@ -141,8 +141,9 @@ public final class RoomTable implements RemovalListener {
             room.setParticipants(room.getParticipants() + put(channel, user.getUser(), restored));
         }
         put(RoomRows.key(Keys.ROOMS, channel), room.build().toByteArray());
-        if (state.getRoom().getActivityMs() != 0) {
-            setActivity(channel, state.getRoom().getActivityMs());
+        long activityMillis = Math.min(state.getRoom().getActivityMs(), lastMillis);
+        if (activityMillis != 0) {
+            setActivity(channel, activityMillis);
         }
     }
 

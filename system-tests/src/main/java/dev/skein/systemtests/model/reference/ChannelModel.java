@@ -36,9 +36,9 @@ public final class ChannelModel {
         return replaced.contains(serial);
     }
 
-    void replaceMarkers(Item marker) {
+    void replaceMarkers(String user) {
         readable.forEach((serial, item) -> {
-            if (item.is(Change.Kind.READ) && item.user().equals(marker.user()) && item.target() <= marker.target()) {
+            if (item.is(Change.Kind.READ) && item.user().equals(user)) {
                 replaced.add(serial);
             }
         });
@@ -121,11 +121,15 @@ public final class ChannelModel {
     }
 
     /** A restore that undoes removals keeps the room that it has. */
-void takeRoomOf(ChannelModel later, boolean undoRemovals) {
-if (!undoRemovals || room.settings().isEmpty()) {
-room = later.room.copy(lastSerial());
-}
-}
+    void takeRoomOf(ChannelModel later, boolean undoRemovals) {
+        if (!undoRemovals || room.settings().isEmpty()) {
+            if (assigned.isEmpty() && later.room.settings().isPresent()) {
+                // Its creation has used a serial.
+                assigned.put(1L, later.assigned.firstEntry().getValue());
+            }
+            room = later.room.copy(lastSerial());
+        }
+    }
 
     ChannelModel copy() {
         ChannelModel copy = new ChannelModel();

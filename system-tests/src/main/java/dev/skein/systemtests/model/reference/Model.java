@@ -141,7 +141,7 @@ public final class Model {
 
     public void publish(String channel, long serial, Item item) {
         if (item.is(Change.Kind.READ) && namespace(namespaceOf(channel)).compacts) {
-            channel(channel).replaceMarkers(item);
+            channel(channel).replaceMarkers(item.user());
         }
         channel(channel).append(serial, item, namespace(namespaceOf(channel)).policy());
         enforce();
@@ -187,10 +187,10 @@ public final class Model {
     public void restore(Model backup, Model newest, String source, String target, boolean undoRemovals) {
         namespaces.put(target, backup.namespace(source).copy());
         NamespaceModel later = newest.namespaces.get(source);
-if (later != null && later.identity.equals(namespace(target).identity)) {
-namespace(target).takeRoomsOf(later, undoRemovals);
-}
-namespace(target).identity = new Object();
+        if (later != null && later.identity.equals(namespace(target).identity)) {
+            namespace(target).takeRoomsOf(later, undoRemovals);
+        }
+        namespace(target).identity = new Object();
         backup.groups.forEach((name, group) -> {
             if (group.namespace().equals(source)) {
                 groups.putIfAbsent(name, group.copyInto(target));

@@ -60,7 +60,8 @@ public final class NamespaceModel {
     }
 
     void takeRoomsOf(NamespaceModel newest, boolean undoRemovals) {
-        channels.forEach((name, channel) -> channel.takeRoomOf(Objects.requireNonNull(newest.channels.get(name)), undoRemovals));
+        channels.forEach(
+                (name, channel) -> channel.takeRoomOf(Objects.requireNonNull(newest.channels.get(name)), undoRemovals));
     }
 
     void setPolicy(Policy next) {

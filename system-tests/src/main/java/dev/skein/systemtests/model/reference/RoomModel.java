@@ -46,6 +46,9 @@ public final class RoomModel {
     private @Nullable Settings settings;
     private final NavigableMap<String, Seat> seats = new TreeMap<>();
     private final Set<String> banned = new TreeSet<>();
+    /** Those whose ban from a direct conversation was lifted, and who have not opened it since. */
+    private final Set<String> stayOut = new HashSet<>();
+
     private final Map<String, Integer> mutedInHour = new HashMap<>();
     private final Set<String> markedUnread = new HashSet<>();
 
@@ -108,6 +111,7 @@ public final class RoomModel {
         seats.forEach((user, seat) -> copy.seats.put(
                 user, new Seat(seat.role, Math.min(seat.joinedSerial - 1, lastSerial) + 1, seat.hidden)));
         copy.banned.addAll(banned);
+        copy.stayOut.addAll(stayOut);
         copy.mutedInHour.putAll(mutedInHour);
         copy.markedUnread.addAll(markedUnread);
         return copy;
@@ -122,7 +126,9 @@ public final class RoomModel {
             }
             case OPEN_DIRECT -> {
                 settings = settings().orElse(new Settings(false, false, true, ""));
-                Stream.of(author, user).forEach(each -> admit(each, RoomRole.MEMBER, serial));
+                Stream.of(author, user)
+                        .filter(each -> each.equals(author) || !stayOut.contains(each))
+                        .forEach(each -> admit(each, RoomRole.MEMBER, serial));
             }
             case UPDATE -> settings = settings().orElseThrow().with(change);
             case ADD, JOIN -> admit(user, change.role() == RoomRole.NONE ? RoomRole.MEMBER : change.role(), serial);
@@ -130,7 +136,11 @@ public final class RoomModel {
                 seats.computeIfPresent(user, (same, seat) -> new Seat(change.role(), seat.joinedSerial, seat.hidden));
             case MUTE -> mutedInHour.compute(user, (same, old) -> change.mute().isZero() ? null : hour);
             case MARK_UNREAD -> markedUnread.add(user);
-            case UNBAN -> banned.remove(user);
+            case UNBAN -> {
+                if (banned.remove(user) && settings().orElseThrow().direct) {
+                    stayOut.add(user);
+                }
+            }
             case LEAVE, REMOVE -> expel(user);
             case BAN -> {
                 expel(user);
@@ -147,16 +157,18 @@ public final class RoomModel {
 
     private void admit(String user, RoomRole role, long serial) {
         if (!user.isEmpty() && !banned.contains(user)) {
+            stayOut.remove(user);
             seats.putIfAbsent(user, new Seat(role, serial, settings().orElseThrow().hideHistory));
         }
     }
 
     private void expel(String user) {
         seats.remove(user);
+        stayOut.remove(user);
         markedUnread.remove(user);
     }
 
     private List<Object> state() {
-        return List.of(settings(), seats, banned, mutedInHour, markedUnread);
+        return List.of(settings(), seats, banned, stayOut, mutedInHour, markedUnread);
     }
 }

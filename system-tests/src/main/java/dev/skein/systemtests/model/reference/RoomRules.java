@@ -72,12 +72,14 @@ public record RoomRules(ChannelModel channel, String name, Item item, boolean by
         };
     }
 
-    /** Its owner may repeat a creation. A user cannot take a channel that has had messages. */
+    /** An owner who is alone may repeat a creation. A user cannot take a channel that has had messages. */
     private boolean isTaken(RoomChange creation) {
         if (room().settings().isEmpty()) {
             return byUser && channel.lastSerial() > 0;
         }
-        return !settings().equals(RoomModel.Settings.PRIVATE.with(creation)) || role() != RoomRole.OWNER;
+        return !settings().equals(RoomModel.Settings.PRIVATE.with(creation))
+                || role() != RoomRole.OWNER
+                || room().seats().size() > 1;
     }
 
     private boolean mayManage(RoomChange change) {
