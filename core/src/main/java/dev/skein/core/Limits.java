@@ -93,6 +93,9 @@ public final class Limits {
     /** Rooms in a page of a user's list. Reached: INVALID_ARGUMENT. */
     public static final int ROOM_PAGE_MAX = 100;
 
+    /** Watches of one user's list on a node: each may hold an unread page. Reached: QUOTA_EXCEEDED. */
+    public static final int ROOM_WATCHES_MAX = 32;
+
     /** Headers of one message. Reached: INVALID_ARGUMENT. */
     public static final int HEADERS_MAX = 32;
 

@@ -139,6 +139,7 @@ class AccessMatrixIT {
                 return switch (need) {
                     case "login", "room" -> true;
                     case "named" -> !credential.isEmpty();
+                    case "own" -> !target.isRoom() || !isService(port);
                     case "service" -> isService(port);
                     case "everywhere" -> lists(permissions, "delete") && lists(permissions, "*");
                     default -> Stream.of(need.split("/")).anyMatch(word -> lists(permissions, word));

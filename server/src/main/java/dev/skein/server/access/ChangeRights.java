@@ -48,8 +48,16 @@ public record ChangeRights(Caller caller) {
 
     /** Checks a read of a user's rooms in a namespace. It counts towards the quota. */
     public @Nullable Error mayList(String namespace, String named) {
-        Error denied = caller.mayKnow(namespace);
+        Error denied = mayHaveRooms(namespace);
         return denied == null ? mayRead(List.of(), named) : denied;
+    }
+
+    /** The same without the quota. A guest has no list. */
+    public @Nullable Error mayHaveRooms(String namespace) {
+        return isService() || !caller.user().isEmpty()
+                ? caller.mayKnow(namespace)
+                : Errors.of(
+                        Reason.REASON_PERMISSION_DENIED, Checks.text("user", "none", "a signed-in one, to list rooms"));
     }
 
     /** Checks the user that a request names, which may be none. */

@@ -158,6 +158,9 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
         Error denied = request.hasChannel()
                 ? caller.may(Permission.PERMISSION_DELETE, request.getChannel())
                 : caller.mayOperate(Permission.PERMISSION_DELETE_NAMESPACE);
+        if (denied == null && request.hasChannel()) {
+            denied = caller.rights().mayBypassRoom(request.getChannel(), "an erasure");
+        }
         if (denied != null) {
             throw new ReplicationException(denied);
         }

@@ -96,7 +96,7 @@ public final class EventResponse {
         return switch (Refusal.of(error.getReason())) {
             case BAD_REQUEST -> HttpResponseStatus.BAD_REQUEST;
             case UNAUTHORIZED, TOKEN_EXPIRED -> HttpResponseStatus.UNAUTHORIZED;
-            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case PERMISSION_DENIED, NOT_PARTICIPANT -> HttpResponseStatus.FORBIDDEN;
             case UNKNOWN_CHANNEL -> HttpResponseStatus.NOT_FOUND;
             case TOO_MANY_REQUESTS, LIMIT_EXCEEDED -> HttpResponseStatus.TOO_MANY_REQUESTS;
             default -> HttpResponseStatus.SERVICE_UNAVAILABLE;

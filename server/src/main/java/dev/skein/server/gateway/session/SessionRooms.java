@@ -70,7 +70,7 @@ final class SessionRooms {
     void list(int commandId, ApiRoomsRequest request) {
         String user = user(request.getUser());
         Caller caller = session.credential().caller();
-        Error denied = caller == null ? null : caller.mayKnow(request.getNamespace());
+        Error denied = caller == null ? null : new ChangeRights(caller).mayHaveRooms(request.getNamespace());
         if (denied != null) {
             session.client().refuse(commandId, Refusal.of(denied));
             return;

@@ -48,11 +48,13 @@ final class RoomListWatch {
         return !sending && (needsPage || needsPartial || !changed.isEmpty());
     }
 
-    /** A page is about to be read, which includes all changes so far. */
-    void beginPage() {
+    /** A page is about to be read, which includes all changes so far. Returns whether there were any. */
+    boolean beginPage() {
+        boolean any = !changed.isEmpty();
         needsPage = false;
         needsPartial = false;
         changed.clear();
+        return any;
     }
 
     List<String> takeChanged() {

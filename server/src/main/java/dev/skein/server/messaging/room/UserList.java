@@ -1,12 +1,16 @@
 package dev.skein.server.messaging.room;
 
 import com.google.common.collect.Sets;
+import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ListedRoom;
 import dev.skein.proto.client.v1.RoomListUpdate;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.RankQuery;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.Errors;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +56,13 @@ final class UserList {
     }
 
     void add(RoomListWatch watch) {
+        if (watches.size() == Limits.ROOM_WATCHES_MAX) {
+            String expected = "at most " + Limits.ROOM_WATCHES_MAX + " on a node";
+            watch.end(Errors.of(
+                    Reason.REASON_QUOTA_EXCEEDED,
+                    Checks.text("watches of this user's list", watches.size() + 1, expected)));
+            return;
+        }
         watches.add(watch);
         proceed();
     }
@@ -98,7 +109,7 @@ final class UserList {
         }
         if (watches.isEmpty()) {
             namespace.forget(this);
-        } else if (namespace.feed().isStarted() && next() != null) {
+        } else if (namespace.feed().isStarted() && (!loaded || next() != null)) {
             busy = true;
             namespace.inTurn(this::step);
         }
@@ -111,11 +122,11 @@ final class UserList {
     private CompletableFuture<?> step() {
         RoomListWatch watch = next();
         ListReader reader = namespace.reader(user, client);
+        if (!loaded && !watches.isEmpty()) {
+            return load(reader);
+        }
         if (watch == null) {
             return then(CompletableFuture.completedFuture(true), nothing -> {}, () -> {});
-        }
-        if (!loaded) {
-            return load(reader);
         }
         // The other clients come first next time.
         watches.remove(watch);
@@ -125,21 +136,29 @@ final class UserList {
 
     private CompletableFuture<?> load(ListReader reader) {
         loaded = true;
+        long changesBefore = ownChanges;
         return then(
                 reader.rank(RankQuery.newBuilder().setLimit(Integer.MAX_VALUE).build()),
                 ranked -> {
-                    namespace.follow(
-                            this,
-                            ranked.found().stream()
-                                    .map(room -> room.getChannel())
-                                    .toList());
+                    List<String> found = ranked.found().stream()
+                            .map(room -> room.getChannel())
+                            .toList();
+                    if (!ranked.partial() && changesBefore == ownChanges) {
+                        Sets.difference(rooms, Set.copyOf(found))
+                                .immutableCopy()
+                                .forEach(channel -> namespace.unfollow(this, channel));
+                    }
+                    namespace.follow(this, found);
                     restartIfFailed(ranked.partial());
                 },
                 () -> loaded = false);
     }
 
     private CompletableFuture<?> page(ListReader reader, RoomListWatch watch) {
-        watch.beginPage();
+        if (watch.beginPage()) {
+            // Nobody has looked whether the user has left those rooms.
+            loaded = false;
+        }
         return then(
                 reader.page("", watch.limit),
                 page -> {

@@ -23,6 +23,7 @@ import dev.skein.proto.node.v1.ReadUnreadResponse;
 import dev.skein.replication.FoldedViews;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.shard.room.RoomRefusals;
 import dev.skein.server.access.PartialRead;
 import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
@@ -216,8 +217,9 @@ public final class FoldedReads {
 
     private @Nullable Error problem(String written) {
         try {
-            locate(written);
-            return null;
+            ShardId shard = locate(written).shard();
+            boolean isGuest = "".equals(peers.requester().participant());
+            return isGuest && admissions.apply(shard, peers.requester()) ? RoomRefusals.notParticipant(written) : null;
         } catch (ReplicationException refused) {
             return refused.error();
         }
