@@ -117,6 +117,7 @@ public final class FixtureWriter {
         FixtureGroups groups = new FixtureGroups(cluster, client);
         FixtureCombinations combinations = new FixtureCombinations(fixture, cluster, client, groups);
         FixtureChanges changes = new FixtureChanges(cluster, client);
+        FixtureRooms rooms = new FixtureRooms(cluster, client);
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
@@ -129,6 +130,7 @@ public final class FixtureWriter {
         groups.writeToSnapshot();
         combinations.write(FixtureGroups.EARLY);
         changes.writeToSnapshot();
+        rooms.writeToSnapshot();
         traffic.large("chat:files", 120);
         traffic.conversation();
         enter("ada", "chat:lobby", "chat:garden");
@@ -152,6 +154,7 @@ public final class FixtureWriter {
         groups.writeToLog();
         combinations.write(FixtureGroups.LATE);
         changes.writeToLog();
+        rooms.writeToLog();
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")

@@ -137,6 +137,9 @@ final class ObservedState {
         if (name.equals(FixtureGroups.WORK)) {
             groups();
         }
+        if (spec.getRooms().getParticipants()) {
+            new ObservedRooms(node, this::add).observe(name, channels(node, spec));
+        }
         for (String channel : channels(node, spec)) {
             history(channel);
             if (spec.getChanges()) {
