@@ -197,6 +197,29 @@ class GatewayIT {
     }
 
     @Test
+    void chunkExtensionsCountTowardsALimit() throws IOException {
+        String chunk = "1" + ";a".repeat(30_000) + "\r\nx\r\n";
+        try (Socket socket =
+                open("POST /emulation HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk.repeat(6))) {
+            assertTrue(head(socket).startsWith("HTTP/1.1 413"));
+        }
+    }
+
+    @Test
+    void onlyAFewRequestsMayBePipelined() throws IOException {
+        String request = "HEAD /ready HTTP/1.1\r\nHost: x\r\n\r\n";
+        try (Socket socket = open(request.repeat(8))) {
+            for (int i = 0; i < 8; i++) {
+                assertTrue(head(socket).startsWith("HTTP/1.1 200"));
+            }
+            socket.getOutputStream().write(request.repeat(20).getBytes(ISO_8859_1));
+
+            String rest = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+            assertTrue(rest.lines().filter(line -> line.startsWith("HTTP/")).count() < 20, rest);
+        }
+    }
+
+    @Test
     void aClientThatKeepsWritingToItsHttpStreamIsDisconnected() throws IOException {
         String connect = "{\"id\":1,\"connect\":{\"token\":\"" + token() + "\"}}";
         try (Socket socket = open("POST /connection/http_stream HTTP/1.1\r\nHost: x\r\nContent-Length: "

@@ -11,6 +11,7 @@ import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.http.Hosts;
 import dev.skein.server.gateway.http.Origins;
+import dev.skein.server.gateway.http.PipeliningLimit;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -93,6 +94,7 @@ public final class EdgePort implements AutoCloseable {
                                         "http",
                                         new HttpServerCodec(
                                                 EdgeLimits.FRAME_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
+                                .addLast("pipelining", new PipeliningLimit())
                                 .addLast("limit", new BodyLimit(api, bodies))
                                 .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))
                                 .addLast("edge", new EdgeHttp(sessions, api, allowed, hosts, pages, readiness));

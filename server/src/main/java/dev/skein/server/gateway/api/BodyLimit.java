@@ -3,6 +3,7 @@ package dev.skein.server.gateway.api;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.server.gateway.http.Answers;
+import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.http.Unheard;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import io.netty.channel.ChannelHandlerContext;
@@ -52,11 +53,7 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
             check(context, request, received);
         }
         boolean last = message instanceof LastHttpContent;
-        if (request != null
-                && chunked
-                && !last
-                && message instanceof HttpContent
-                && chunks++ == EdgeLimits.BODY_CHUNKS_MAX) {
+        if (request != null && chunked && !last && message instanceof HttpContent) {
             limitChunks(context, request);
         }
         if (refused) {
@@ -90,14 +87,24 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
 
     /** Bodies are decoded before their user is known, so no time slice bounds that work. */
     private void limitChunks(ChannelHandlerContext context, HttpRequest head) {
+        boolean tooMany = ++chunks > EdgeLimits.BODY_CHUNKS_MAX;
+        if (!tooMany && RequestDeadline.bytesOfRequest(context) <= EdgeLimits.CHUNKED_BYTES_MAX) {
+            return;
+        }
+        // This request is not checked again.
+        chunked = false;
         if (!refused && api.serves(head.uri()) && api.refusalOfKey(head).isEmpty()) {
             return;
         }
         if (!refused) {
             refused = true;
-            int max = EdgeLimits.BODY_CHUNKS_MAX;
-            String text = Checks.text("chunks of the request body", "more than " + max, "at most " + max);
-            Answers.refuseEarly(context, head, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, text);
+            int max = tooMany ? EdgeLimits.BODY_CHUNKS_MAX : EdgeLimits.CHUNKED_BYTES_MAX;
+            String field = tooMany ? "chunks of the request body" : "bytes of the request with its chunk headers";
+            Answers.refuseEarly(
+                    context,
+                    head,
+                    HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                    Checks.text(field, "more than " + max, "at most " + max));
         }
         Unheard.begin(context.pipeline(), EdgeLimits.API_BODY_BYTES_MAX);
     }

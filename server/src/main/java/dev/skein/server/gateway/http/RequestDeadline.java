@@ -58,6 +58,12 @@ public final class RequestDeadline extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** What the connection has received since its last response, including the framing of chunks. */
+    public static long bytesOfRequest(ChannelHandlerContext context) {
+        RequestDeadline deadline = context.pipeline().get(RequestDeadline.class);
+        return deadline == null ? 0 : deadline.requestBytes;
+    }
+
     /** A request has been answered. */
     static void answered(ChannelHandlerContext context) {
         RequestDeadline deadline = context.pipeline().get(RequestDeadline.class);

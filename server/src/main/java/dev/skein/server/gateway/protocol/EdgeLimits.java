@@ -11,6 +11,12 @@ public final class EdgeLimits {
     /** Chunks of a request body without an API key. Each costs about as much to decode as a kilobyte. Reached: 413. */
     public static final int BODY_CHUNKS_MAX = 256;
 
+    /** Such a request as it is sent, because a chunk's header can be longer than its data. Reached: HTTP 413. */
+    public static final int CHUNKED_BYTES_MAX = 256 << 10;
+
+    /** HTTP requests that a client sends ahead of their responses. Reached: the connection is closed. */
+    public static final int PIPELINED_REQUESTS_MAX = 8;
+
     /** The body of a server API request with a valid key. Reached: HTTP 413. */
     public static final int API_BODY_BYTES_MAX = 8 << 20;
 

@@ -48,6 +48,7 @@ final class IncomingCommands {
     private long chargedBytes;
     private boolean stepping;
     private boolean paused;
+    private boolean refusing;
     private boolean closed;
 
     IncomingCommands(Transport transport, CommandBacklogs backlogs, Session session) {
@@ -57,7 +58,7 @@ final class IncomingCommands {
     }
 
     void received(byte[] frame) {
-        if (closed) {
+        if (closed || refusing) {
             return;
         }
         frames.add(frame);
@@ -123,7 +124,8 @@ final class IncomingCommands {
             frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
             if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(frame)) {
                 // The session goes on until the connection has closed, so earlier publishes are stored.
-                close();
+                refusing = true;
+                dropWaiting();
                 transport.close(Farewell.TOO_BIG);
                 return;
             }

@@ -41,6 +41,18 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Test
+    void nothingRunsAfterAnOversizedFrame() {
+        receive("{\"id\":1}");
+        receive("{\"id\":2}" + " ".repeat(EdgeLimits.FRAME_BYTES_MAX));
+        slices.run();
+        receive("{\"id\":3}");
+        slices.run();
+
+        assertEquals(List.of(1), handled);
+        assertEquals(List.of(Farewell.TOO_BIG), farewells);
+    }
+
+    @Test
     void aSocketIsNotReadWhileTooMuchWaits() {
         receive("{\"id\":1}");
         assertFalse(paused);

@@ -1,0 +1,40 @@
+package dev.skein.server.gateway.http;
+
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.ReferenceCountUtil;
+
+/**
+ * Closes a connection whose client sends many requests at once, or sends one while responses are piled up. It would
+ * hold the event loop or fill the heap. A client that awaits each response does neither.
+ */
+public final class PipeliningLimit extends ChannelInboundHandlerAdapter {
+
+    private int requestsOfRead;
+    private boolean closed;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (!closed
+                && message instanceof HttpRequest
+                && (++requestsOfRead > EdgeLimits.PIPELINED_REQUESTS_MAX
+                        || !context.channel().isWritable())) {
+            closed = true;
+            Unheard.begin(context.pipeline(), 0);
+            var unused = context.close();
+        }
+        if (closed) {
+            ReferenceCountUtil.release(message);
+        } else {
+            context.fireChannelRead(message);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        requestsOfRead = 0;
+        context.fireChannelReadComplete();
+    }
+}
