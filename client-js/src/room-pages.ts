@@ -9,6 +9,8 @@ export interface Participant {
   role?: RoomRole;
   /** The serial at which they became a participant. */
   joined: number;
+  /** The first serial that they may read: 1, unless the room hid its history when they joined. 0 for a banned user. */
+  first: number;
   /** Absent unless they were muted when this was read. */
   mutedUntil?: Date;
   /** Their read marker; 0 if there is none. */
@@ -77,6 +79,7 @@ export interface ReactionPage {
 
 interface WireParticipant extends Pick<Participant, 'user' | 'role'> {
   joined_offset?: number;
+  first_offset?: number;
   muted_until?: number;
   read?: number;
 }
@@ -137,6 +140,7 @@ function toListedRoom<T, D>(wire: WireListedRoom): ListedRoom<T, D> {
   };
 }
 
-function toParticipant({ user, role, joined_offset = 0, muted_until, read = 0 }: WireParticipant): Participant {
-  return { user, role, joined: joined_offset, mutedUntil: muted_until ? new Date(muted_until) : undefined, read };
+function toParticipant(wire: WireParticipant): Participant {
+  const { user, role, joined_offset: joined = 0, first_offset: first = 0, muted_until: until, read = 0 } = wire;
+  return { user, role, joined, first, mutedUntil: until ? new Date(until) : undefined, read };
 }

@@ -1805,6 +1805,12 @@ components:
           type: integer
           format: int64
           minimum: 0
+        first_offset:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The first offset that they may read: 1, unless the room hid
+            its history when they joined.'
     ApiParticipantsRequest:
       type: object
       description: See skein.client.v1.ListParticipantsRequest.

@@ -44,6 +44,7 @@ for (const everyChange of [false, true]) {
     await Promise.all([...changes.map((change) => ann.rooms.change(channel, change)), ann.publish(channel, 'hello')]);
     await assert.rejects(room.send('muted'), { code: ErrorCode.muted, outcomeUnknown: false });
     await eventually(() => events().length >= 2 && room.messages.length > 0);
+    assert.equal((await bob.rooms.describe(channel)).own.first, 3);
     await ann.rooms.change(channel, { action: 'remove', user: 'bob' });
     await ann.publish(channel, 'after');
 

@@ -10,5 +10,7 @@ import java.util.Optional;
  * @param joinedSerial at which they became a participant
  * @param mutedUntil while they are muted
  * @param read their read marker; 0: none
+ * @param firstSerial the first that they may read: 1, unless the room hid its history when they joined
  */
-public record Participant(String user, RoomRole role, long joinedSerial, Optional<Instant> mutedUntil, long read) {}
+public record Participant(
+        String user, RoomRole role, long joinedSerial, Optional<Instant> mutedUntil, long read, long firstSerial) {}

@@ -38,7 +38,8 @@ final class RoomResults {
                 Optional.of(participant.getMutedUntilMs())
                         .filter(millis -> millis != 0)
                         .map(Instant::ofEpochMilli),
-                participant.getRead());
+                participant.getRead(),
+                participant.getFirstSerial());
     }
 
     static List<ListedRoom> listed(List<dev.skein.proto.client.v1.ListedRoom> rooms) {

@@ -217,6 +217,7 @@ final class RoomReader {
                 .setUser(name)
                 .setRoleValue(record.getRoleValue())
                 .setJoinedSerial(record.getJoinedSerial())
+                .setFirstSerial(RoomRows.firstSerial(record))
                 .setMutedUntilMs(record.getMutedUntilMs() > progress.logTime ? record.getMutedUntilMs() : 0)
                 .setRead(read)
                 .build();

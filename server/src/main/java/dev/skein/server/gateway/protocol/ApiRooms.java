@@ -74,6 +74,7 @@ public final class ApiRooms {
                 .setUser(participant.getUser())
                 .setRole(RoomChanges.word(participant.getRole()))
                 .setJoinedOffset(participant.getJoinedSerial())
+                .setFirstOffset(participant.getFirstSerial())
                 .setMutedUntil(participant.getMutedUntilMs())
                 .setRead(participant.getRead())
                 .build();
