@@ -80,6 +80,7 @@ export class RoomList<T = unknown, D = unknown> {
   async markRead(channel: string): Promise<void> {
     const position = this.#snapshot.rooms.find((room) => room.channel === channel)?.position;
     check(position !== undefined, 'channel', channel, 'a room of this list');
+    check(position.serial > 0, 'channel', channel, 'a room whose history the token may read');
     await this.skein.change(channel, { kind: 'read', target: position.serial, epoch: position.epoch });
   }
 

@@ -20,9 +20,10 @@ export interface RoomState<T = unknown> {
 
 type Loaded<T> = Omit<RoomState<T>, 'reopen'>;
 
+const RETRY_MS = 1_000;
 const OPENING = { messages: [], read: 0, hasOlder: false, loading: true };
 
-/** Keeps a room open while the component is mounted. It waits while the client or the channel is undefined. */
+/** Keeps a room open while the component is mounted. It waits for the client, the channel and a connection. */
 export function useRoom<T = unknown>(
   client: Skein | undefined,
   channel: string | undefined,
@@ -33,12 +34,15 @@ export function useRoom<T = unknown>(
   const open = useCallback<Open<Loaded<T>>>((report, signal) => {
     const onUpdate = ({ messages, read, hasOlder }: Room<T>) => report({ messages, read, hasOlder });
     const onError = (failure: unknown) => report({ room: undefined, loading: false, error: toError(failure) });
-    if (channel !== undefined) {
-      client?.openRoom(channel, { ...stable, signal, onUpdate, onError }).then((room) => {
-        onUpdate(room);
-        report({ room, loading: false });
-      }, onError);
-    }
+    const start = () => {
+      if (channel !== undefined && !signal.aborted) {
+        client?.openRoom(channel, { ...stable, signal, onUpdate, onError }).then((room) => {
+          onUpdate(room);
+          report({ room, loading: false });
+        }, (failure: unknown) => (toError(failure).temporary ? setTimeout(start, RETRY_MS) : onError(failure)));
+      }
+    };
+    start();
   }, [client, channel, stable, attempt]);
   const state = useResource<Loaded<T>>(open, OPENING);
   return useMemo(() => ({ ...state, reopen }), [state]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
-import { ErrorCode } from '@skein/client';
+import { ErrorCode, SkeinError } from '@skein/client';
 import { useClient, useRoom, useRoomList, useStatus } from '@skein/client/react';
 import { JSDOM } from 'jsdom';
 import { createElement, StrictMode } from 'react';
@@ -85,6 +85,19 @@ test('under StrictMode, each subscription starts once and ends with its componen
 
   await eventually(() => sent(link, '"stop":true') === 1 && sent(link, '"unsubscribe"') >= 2);
   assert.deepEqual([sent(link, '"subscribe"'), sent(link, '"stop":false')], [3, 1]);
+});
+
+test('a room whose opening has timed out opens by itself', async (t) => {
+  const [own, { main, shows }] = [inTeams(t, 'max'), openPage(t)];
+  await create('teams:outage', 'max', 'hello');
+  const timeout = new SkeinError(ErrorCode.timeout, 'no response', { temporary: true });
+  t.mock.method(own, 'openRoom').mock.mockImplementationOnce(() => Promise.reject(timeout));
+  const root = createRoot(main);
+  t.after(() => root.unmount());
+
+  root.render(chat({ own, user: 'max', channel: 'teams:outage' }));
+
+  await shows('connected; 1; hello');
 });
 
 test('StrictMode keeps the stored outbox, and another user gets another client', async (t) => {
