@@ -53,7 +53,8 @@ export class People {
     const isCurrent = () => !this.#closed && load === this.#loads;
     try {
       const [details, present] = await Promise.all([this.rooms.describe(this.channel), this.#read({})]);
-      const banned = RANKS[details.own?.role] >= RANKS.moderator ? await this.#read({ banned: true }) : { found: [] };
+      const mayBan = details.direct || RANKS[details.own?.role] >= RANKS.moderator;
+      const banned = mayBan ? await this.#read({ banned: true }) : { found: [] };
       if (isCurrent()) this.#draw(details, [...present.found, ...banned.found], present.after ?? banned.after);
     } catch (error) {
       // The room itself reports the user's removal.
@@ -99,7 +100,11 @@ export class People {
         && button(isMember ? 'Promote' : 'Demote', { action: 'set_role', role: isMember ? 'moderator' : 'member' }),
     ];
     const note = [!isMember && (role ?? 'banned'), mutedUntil && 'muted'].filter(Boolean).join(', ');
-    const outranks = this.moderates && this.#rank > (RANKS[role] ?? 0);
+    const { direct, own } = this.#details;
+    if (direct && role && user !== own?.user) {
+      return element('li', {}, element('bdi', {}, user), element('div', {}, button('Block', { action: 'ban' })));
+    }
+    const outranks = direct ? !role : this.moderates && this.#rank > (RANKS[role] ?? 0);
     return element('li', {}, element('bdi', {}, user), element('small', {}, note),
       outranks && element('div', {}, ...buttons));
   }

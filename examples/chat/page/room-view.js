@@ -26,10 +26,7 @@ export class RoomView {
   });
 
   // Each marker is a write, so a busy room gets at most one a second from each reader.
-  markRead = coalesced(1_000, () => {
-    const isSeen = !document.hidden && isAtEnd();
-    if (isSeen && this.skein.status.state === 'connected') this.#room?.markRead().catch(() => {});
-  });
+  markRead = coalesced(1_000, () => this.#markSeen());
 
   constructor(skein, channel, user) {
     Object.assign(this, { skein, channel, user, typing: new Typing(skein, channel, user, this.redraw) });
@@ -42,12 +39,18 @@ export class RoomView {
   }
 
   close() {
+    this.#markSeen();
     this.#closing.abort();
     this.#people?.close();
     this.#room = undefined;
     stopComposing();
     drawMessages({ messages: [] }, []);
     byId('typing').textContent = '';
+  }
+
+  #markSeen() {
+    const isSeen = !document.hidden && isAtEnd();
+    if (isSeen && this.skein.status.state === 'connected') this.#room?.markRead().catch(() => {});
   }
 
   /** Without a connection, opening times out. */

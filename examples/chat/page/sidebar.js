@@ -18,6 +18,7 @@ export class Sidebar {
       changed();
     };
     this.list = skein.watchRooms(NAMESPACE, { onUpdate, onError: showError });
+    this.list.ready.then(() => this.select(this.#current), () => {});
     byId('more-rooms').onclick = () => this.list.loadMore().catch(showError);
   }
 

@@ -294,7 +294,9 @@ class ChatExampleSystemTest {
                 0, chat.operator.unread("oda", List.of(channel)).join().get(0).count()));
         oda.click("#mark-unread").await(text("#rooms .badge", "new"));
         oda.click("[href$=general]").click("#rooms a").await(text("#rooms .badge", ""));
-        List.of(ned, oda).forEach(Page::assertNoProblems);
+oda.click("[aria-label='Block ned']").await("!!document.querySelector('.unban')");
+ned.await(text("#notice:not([hidden])", "You are not in this room."));
+List.of(ned, oda).forEach(Page::assertNoProblems);
     }
 
     private static Page signIn(String user, String region, String room, int width) throws IOException {
