@@ -64,6 +64,7 @@ class WrongIdentityIT {
 
     static final Set<String> CLIENT_SERVICES = Set.of(
             "skein.client.v1.Changes",
+            "skein.client.v1.Rooms",
             "skein.client.v1.Consumers",
             "skein.client.v1.Messaging",
             "skein.client.v1.Patterns",
