@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,9 @@ final class ConsolePages {
             "chat.js",
             "centrifuge.js");
 
+    /** Reading one from the jar is too slow to repeat on an event loop. */
+    private final Map<String, byte[]> files = new ConcurrentHashMap<>();
+
     private final Console console;
     private final ConsoleRequests requests;
     private final Optional<AccessControl> access;
@@ -154,7 +158,7 @@ final class ConsolePages {
     }
 
     private void file(ChannelHandlerContext context, FullHttpRequest request, String name) {
-        byte[] content = content(name);
+        byte[] content = files.computeIfAbsent(name, ConsolePages::content);
         if (content.length == 0) {
             Answers.send(context, request, HttpResponseStatus.NOT_FOUND, name + " is not in this build");
         } else {
