@@ -30,9 +30,13 @@ export class RoomTable {
 
   /** The watch outranks a page: if the page is newer, the watch will report that too. */
   addPage({ rooms, next }: RoomPage): void {
-    rooms.filter(({ channel }) => !this.#rooms.has(channel)).forEach((room) => this.#rooms.set(room.channel, room));
+    this.addMissing(rooms);
     this.#last = rooms.at(-1) ?? this.#last;
     this.next = next;
+  }
+
+  addMissing(rooms: readonly ListedRoom[]): void {
+    rooms.filter(({ channel }) => !this.#rooms.has(channel)).forEach((room) => this.#rooms.set(room.channel, room));
   }
 
   update({ rooms, partial }: RoomPage, removed: readonly string[] = []): void {

@@ -37,6 +37,8 @@ export class RoomWatch {
   #id = 0;
   #failures = 0;
   #table?: RoomTable;
+  /** They stay while their shard is unavailable, so that an outage does not empty a sidebar. */
+  #shown: KnownRooms['rooms'] = [];
   readonly #onMessage = ({ data }: { data: unknown }) => this.#pushed(Object(data) as Push);
 
   constructor(
@@ -55,6 +57,7 @@ export class RoomWatch {
 
   remove(listener: WatchListener): void {
     if (this.#listeners.delete(listener) && this.#listeners.size === 0) {
+      this.#shown = [];
       this.#restart();
     }
   }
@@ -79,6 +82,7 @@ export class RoomWatch {
     const table = this.#table;
     if (table) {
       const { known } = table;
+      this.#shown = known.rooms;
       this.#listeners.forEach((listener) => listener.show(known));
       if (known.hasMore && known.rooms.length < this.#size) {
         void this.#loadPage(table, this.#size - known.rooms.length);
@@ -116,6 +120,7 @@ export class RoomWatch {
     if (push.reset) {
       this.#table = new RoomTable();
       this.#table.addPage(page);
+      this.#table.addMissing(page.partial ? this.#shown : []);
     }
     this.#table?.update(page, push.removed);
     this.refresh();

@@ -60,6 +60,15 @@ test('after a partial page, the list starts again until it is complete', async (
   assert.deepEqual([shown(), list.snapshot.partial, commands.map(({ limit }) => limit)], ['abcd', false, [2, 4]]);
 });
 
+test('a partial reset keeps the known rooms, and a complete one does not', async (t) => {
+  const { push, shown } = await open(t);
+
+  push({ reset: true, rooms: rooms('b', 1), partial: true });
+  assert.equal(shown(), 'ab1');
+  push({ reset: true, rooms: rooms('b', 1) });
+  assert.equal(shown(), 'b1');
+});
+
 test('a temporary error restarts the watch, and any other ends the list', async (t) => {
   const { list, commands, push } = await open(t);
 
