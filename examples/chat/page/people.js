@@ -17,15 +17,18 @@ export class People {
   /** Reads the room again, once for a burst of changes. */
   refresh = coalesced(200, () => this.#closed || this.#load());
 
-  constructor(rooms, channel, changed) {
-    Object.assign(this, { rooms, channel, changed });
+  constructor(rooms, channel, { changed, keepUnread, otherAuthor }) {
+    Object.assign(this, { rooms, channel, changed, otherAuthor });
     byId('invite').onsubmit = (event) => {
       event.preventDefault();
       this.#change({ action: 'add', user: byId('invitee').value.trim().toLowerCase() });
       byId('invite').reset();
     };
     byId('leave').onclick = () => this.#change({ action: 'leave' });
-    byId('mark-unread').onclick = () => this.#change({ action: 'mark_unread' });
+    byId('mark-unread').onclick = () => {
+      keepUnread();
+      this.#change({ action: 'mark_unread' });
+    };
     byId('more-people').onclick = () => this.#load(++this.#pages);
     this.#load();
   }
@@ -75,6 +78,9 @@ export class People {
 
   #draw(details, people, hasMore) {
     this.#details = details;
+    // Somebody who has left a conversation can open it again, unless they are blocked.
+    const other = details.direct && this.otherAuthor();
+    if (other && !people.some(({ user }) => user === other)) people.push({ user: other, role: 'member' });
     this.#items = new Map(people.map((person) => {
       const key = JSON.stringify([person.user, person.role, person.mutedUntil, this.#rank]);
       return [key, this.#items.get(key) ?? this.#item(person)];

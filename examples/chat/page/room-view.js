@@ -15,6 +15,7 @@ export class RoomView {
   #room;
   #people;
   #loadingOlder;
+  #keepsUnread = false;
   #closing = new AbortController();
 
   redraw = coalesced(0, () => {
@@ -49,7 +50,7 @@ export class RoomView {
   }
 
   #markSeen() {
-    const isSeen = !document.hidden && isAtEnd();
+    const isSeen = !document.hidden && isAtEnd() && !this.#keepsUnread;
     if (isSeen && this.skein.status.state === 'connected') this.#room?.markRead().catch(() => {});
   }
 
@@ -69,7 +70,11 @@ export class RoomView {
       onRoomChange: () => this.#people?.refresh(),
       onError: (error) => this.#failed(error),
     });
-    this.#people = new People(skein.rooms, channel, this.redraw);
+    this.#people = new People(skein.rooms, channel, {
+      changed: this.redraw,
+      keepUnread: () => (this.#keepsUnread = true),
+      otherAuthor: () => this.#room?.messages.find(({ author }) => author && author.user !== user)?.author.user,
+    });
     if (!drafts.has(channel)) drafts.set(channel, { text: '' });
     composeIn({ room: this.#room, typing, draft: drafts.get(channel) }, this.redraw);
     scrollToEnd();

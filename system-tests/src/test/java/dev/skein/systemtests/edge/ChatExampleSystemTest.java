@@ -294,8 +294,10 @@ class ChatExampleSystemTest {
                 0, chat.operator.unread("oda", List.of(channel)).join().get(0).count()));
         oda.click("#mark-unread").await(text("#rooms .badge", "new"));
         oda.click("[href$=general]").click("#rooms a").await(text("#rooms .badge", ""));
-oda.click("[aria-label='Block ned']").await("!!document.querySelector('.unban')");
-ned.await(text("#notice:not([hidden])", "You are not in this room."));
+ned.click("#leave");
+        oda.await(text("#title", "@ nobody")).click("[aria-label='Block ned']");
+        oda.await("!!document.querySelector('.unban')");
+        ned.click("#direct").type("oda\n").await(text("#problem", "That name is taken, or you are banned there."));
 List.of(ned, oda).forEach(Page::assertNoProblems);
     }
 
