@@ -294,11 +294,11 @@ class ChatExampleSystemTest {
                 0, chat.operator.unread("oda", List.of(channel)).join().get(0).count()));
         oda.click("#mark-unread").await(text("#rooms .badge", "new"));
         oda.click("[href$=general]").click("#rooms a").await(text("#rooms .badge", ""));
-ned.click("#leave");
+        ned.click("#leave");
         oda.await(text("#title", "@ nobody")).click("[aria-label='Block ned']");
         oda.await("!!document.querySelector('.unban')");
         ned.click("#direct").type("oda\n").await(text("#problem", "That name is taken, or you are banned there."));
-List.of(ned, oda).forEach(Page::assertNoProblems);
+        List.of(ned, oda).forEach(Page::assertNoProblems);
     }
 
     private static Page signIn(String user, String region, String room, int width) throws IOException {

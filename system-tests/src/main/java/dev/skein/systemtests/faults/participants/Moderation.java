@@ -79,7 +79,8 @@ final class Moderation implements AutoCloseable {
         SkeinClient service = services.get(0);
         List<CompletableFuture<?>> changes = new ArrayList<>();
         for (String room : RoomTraffic.ROOMS) {
-            changes.add(send(service, room, RoomChange.create().withHideHistory(hidesHistory(room)), ""));
+            // A repeated creation is a conflict. If the room is missing, the next change fails.
+            var unused = send(service, room, RoomChange.create().withHideHistory(hidesHistory(room)), "");
             changes.add(send(service, room, RoomChange.add(OWNER, RoomRole.OWNER), ""));
         }
         seats.forEach(seat -> changes.add(admit(service, seat)));
