@@ -1,5 +1,6 @@
 package dev.skein.server.gateway;
 
+import dev.skein.server.gateway.transport.SlicedReads;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.server.access.Usage;
@@ -94,6 +95,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         RequestDeadline.received(context);
+ofBackend(context, false);
         if (busy || feeds.isPolling()) {
             // Answers would overtake each other.
             context.close();
@@ -361,7 +363,18 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             answerLater(
                     context,
                     api.ask(request, target, body(request), usage),
-                    answer -> Answers.send(context, request, answer.status(), answer.text()));
+                    answer -> {
+                        ofBackend(context, answer.status().equals(HttpResponseStatus.OK));
+                        Answers.send(context, request, answer.status(), answer.text());
+                    });
+        }
+    }
+
+    /** Decided anew by each request, because a proxy can send those of several clients on one connection. */
+    private static void ofBackend(ChannelHandlerContext context, boolean validKey) {
+        SlicedReads reads = context.pipeline().get(SlicedReads.class);
+        if (reads != null) {
+            reads.ofBackend(validKey);
         }
     }
 

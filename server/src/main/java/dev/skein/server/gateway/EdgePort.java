@@ -1,5 +1,6 @@
 package dev.skein.server.gateway;
 
+import dev.skein.server.gateway.transport.SlicedReads;
 import com.google.common.collect.Iterables;
 import dev.skein.core.ByteBudget;
 import dev.skein.server.config.Address;
@@ -85,6 +86,7 @@ public final class EdgePort implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         entrance.enter(connection);
+connection.pipeline().addLast("slices", new SlicedReads(connection, parts.openAccount()));
                         tls.ifPresent(present -> connection.pipeline().addLast("tls", present.handler(connection)));
                         connection
                                 .pipeline()

@@ -85,7 +85,7 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Bodies are decoded before their user is known, so no time slice bounds that work. */
+    /** Bounds the work of one TLS record, which is decoded in one step, and the buffers that chunks keep alive. */
     private void limitChunks(ChannelHandlerContext context, HttpRequest head) {
         boolean tooMany = ++chunks > EdgeLimits.BODY_CHUNKS_MAX;
         if (!tooMany && RequestDeadline.bytesOfRequest(context) <= EdgeLimits.CHUNKED_BYTES_MAX) {

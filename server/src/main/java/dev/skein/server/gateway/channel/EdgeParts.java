@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.channel;
 
+import dev.skein.server.runtime.loop.ConnectionSlices;
 import com.google.common.collect.Maps;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
@@ -111,5 +112,10 @@ public record EdgeParts(
     /** On the loop: runs work in its user's time slice. */
     public void runInSlice(Loop loop, long share, Runnable work) {
         Objects.requireNonNull(slices.get(loop)).run(share, work);
+    }
+
+    /** On a new connection's loop: schedules its work while its user is not known. */
+    public ConnectionSlices.Account openAccount() {
+        return Objects.requireNonNull(slices.get(loops.here(0))).openAccount();
     }
 }

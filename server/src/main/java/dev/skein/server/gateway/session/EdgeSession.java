@@ -235,11 +235,14 @@ public final class EdgeSession implements Live {
         frames.received(frame);
     }
 
-    /** Runs the decoding of its bytes. A client that has not signed in yet counts as a user of its own. */
-    public void readInSlice(Runnable work) {
+    /** Decodes its bytes in its user's time slice. Returns false, and does nothing, before the client has signed in. */
+    public boolean readInSlice(Runnable work) {
         Caller caller = credential.caller();
-        boolean signsIn = caller == null && parts.access().isPresent();
-        parts.runInSlice(loop, signsIn ? (long) System.identityHashCode(this) << 1 | 1 : Caller.shareOf(caller), work);
+        if (caller == null && parts.access().isPresent()) {
+            return false;
+        }
+        parts.runInSlice(loop, Caller.shareOf(caller), work);
+        return true;
     }
 
     /** More undecoded bytes wait, or fewer. Returns false if that is over a limit, which ends the session. */

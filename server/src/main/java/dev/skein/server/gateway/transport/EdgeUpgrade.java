@@ -37,13 +37,14 @@ public final class EdgeUpgrade {
     public static void speaking(
             EdgeSessions sessions, ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
         ClientRequest opening = sessions.parts().hooks().request("websocket", request.headers());
-        String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
+        SlicedReads reads = context.pipeline().get(SlicedReads.class);
+String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
         handshake(context, request, target, protocols, handshaker -> {
             Codec codec = codec(handshaker, target);
             boolean inParts =
                     target.parameters().getOrDefault("skein_parts", List.of()).contains("1");
             var transport = new WebSocketTransport(
-                    context.channel(), codec, sessions.parts().time(), inParts);
+                    reads, codec, sessions.parts().time(), inParts);
             opened(sessions, context, transport, opening, Optional.empty());
         });
     }
@@ -60,7 +61,8 @@ public final class EdgeUpgrade {
             QueryStringDecoder target,
             Optional<String> connect) {
         ClientRequest opening = sessions.parts().hooks().request("uni_websocket", request.headers());
-        Optional<byte[]> first = connect.map(text -> text.getBytes(StandardCharsets.UTF_8));
+        SlicedReads reads = context.pipeline().get(SlicedReads.class);
+Optional<byte[]> first = connect.map(text -> text.getBytes(StandardCharsets.UTF_8));
         handshake(
                 context,
                 request,
@@ -70,8 +72,7 @@ public final class EdgeUpgrade {
                         sessions,
                         context,
                         new WebSocketTransport(
-                                context.channel(),
-                                Codecs.PUSHES,
+                                reads, Codecs.PUSHES,
                                 sessions.parts().time(),
                                 false),
                         opening,

@@ -36,7 +36,8 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     private static final Logger log = LoggerFactory.getLogger(WebSocketTransport.class);
 
     private final Channel connection;
-    private final Codec codec;
+    private final SlicedReads reads;
+private final Codec codec;
     private final FrameWriter frames;
     private @Nullable EdgeSession session;
     private boolean closing;
@@ -45,8 +46,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     /** What the client has pinged since it was pinged itself. */
     private int pings;
 
-    private boolean commandsWait;
-    private boolean bytesWait;
+    
 
     /** The bytes that were sent up to the session's last ping. */
     private long pingedAtBytes;
@@ -55,31 +55,26 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     private boolean readFrame;
 
     /** @param inParts whether the client has asked for large replies in parts */
-    WebSocketTransport(Channel connection, Codec codec, TimeSource time, boolean inParts) {
-        this.connection = connection;
+    WebSocketTransport(SlicedReads reads, Codec codec, TimeSource time, boolean inParts) {
+        this.connection = reads.connection();
+        this.reads = reads;
         this.codec = codec;
         this.frames = new FrameWriter(connection, codec, time, inParts, this::resume);
     }
 
     void attach(EdgeSession opened) {
         session = opened;
-        connection.pipeline().addFirst(new SlicedReads(new SlicedReads.Owner() {
+        reads.handOver(new SlicedReads.Session() {
             @Override
-            public void runInSlice(Runnable work) {
-                opened.readInSlice(work);
+            public boolean runInSlice(Runnable work) {
+                return opened.readInSlice(work);
             }
 
             @Override
             public boolean backlogged(int bytes) {
                 return opened.backlogged(bytes);
             }
-
-            @Override
-            public void pause(boolean paused) {
-                bytesWait = paused;
-                updatePause();
-            }
-        }));
+        });
     }
 
     @Override
@@ -245,26 +240,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     @Override
     public void pauseReading(boolean paused) {
-        commandsWait = paused;
-        updatePause();
-    }
-
-    private void updatePause() {
-        boolean paused = commandsWait || bytesWait;
-        if (paused && connection.pipeline().get(ReadGate.class) == null) {
-            connection.pipeline().addFirst(new ReadGate());
-        }
-        connection.config().setAutoRead(!paused);
-    }
-
-    /** Netty's decoders go on reading by themselves while a message is incomplete, also during a pause. */
-    private static final class ReadGate extends ChannelOutboundHandlerAdapter {
-        @Override
-        public void read(ChannelHandlerContext context) {
-            if (context.channel().config().isAutoRead()) {
-                context.read();
-            }
-        }
+        reads.pauseForCommands(paused);
     }
 
     @Override

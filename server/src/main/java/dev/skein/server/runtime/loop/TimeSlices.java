@@ -20,9 +20,13 @@ public final class TimeSlices {
     /** A slice is at least this part of the time since the last one, so that a busy loop starves nobody. */
     private static final int ROUND_PER_SLICE = 4;
 
+    /** The share of all connections without a known user. Those of users are odd. */
+    private static final long UNIDENTIFIED = 2;
+
     private final Loop loop;
     private final TimeSource time;
     private final long exempt;
+private final ConnectionSlices connections;
 
     /** Those that have run in this round. */
     private final Map<Long, User> users = new HashMap<>();
@@ -49,7 +53,13 @@ public final class TimeSlices {
         this.exempt = exempt;
         this.loop = loop;
         this.time = time;
+        connections = new ConnectionSlices(work -> run(UNIDENTIFIED, work), time);
         roundStartNanos = time.nanoTime();
+    }
+
+    /** For the work of a connection while its user is not known. */
+    public ConnectionSlices.Account openAccount() {
+        return connections.open();
     }
 
     /** Runs the work after the user's earlier work. It may call this method again. */

@@ -69,7 +69,7 @@ public final class EdgeTls implements AutoCloseable {
                 "node.edge.tls.", config.files(), null, Instant.ofEpochMilli(time.wallMillis()));
     }
 
-    /** What stands first in a connection's pipeline. */
+    /** The TLS handler of a connection. */
     public ChannelHandler handler(Channel connection) {
         SslHandler handler = context.newHandler(connection.alloc());
         handler.setHandshakeTimeout(TlsTransport.HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);

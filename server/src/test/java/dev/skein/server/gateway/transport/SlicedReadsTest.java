@@ -1,5 +1,12 @@
 package dev.skein.server.gateway.transport;
 
+import static dev.skein.server.gateway.transport.SlicedReads.HTTP_STEP_BYTES_MAX;
+import static dev.skein.server.gateway.transport.SlicedReads.OPENING_BYTES;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelHandlerContext;
+import org.junit.jupiter.api.BeforeEach;
+import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.runtime.loop.ConnectionSlices;
 import static dev.skein.server.gateway.transport.SlicedReads.STEP_BYTES_MAX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,44 +19,108 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-class SlicedReadsTest implements SlicedReads.Owner {
+class SlicedReadsTest implements SlicedReads.Session {
 
     private static final int BACKLOG_MAX = 4 * STEP_BYTES_MAX;
 
-    private final EmbeddedChannel socket = new EmbeddedChannel(new SlicedReads(this));
-    private final Queue<Runnable> slices = new ArrayDeque<>();
+    private final ManualLoop clock = new ManualLoop();
+private final Queue<Runnable> slices = new ArrayDeque<>();
+private final EmbeddedChannel socket = new EmbeddedChannel();
+private final SlicedReads reads = new SlicedReads(socket, new ConnectionSlices(slices::add, clock).open());
+private boolean signedIn = true;
+private int completions;
     private boolean sliceUsedUp = true;
-    private boolean paused;
+    
     private int backlog;
+
+@BeforeEach
+void install() {
+socket.pipeline().addLast(reads, new ChannelInboundHandlerAdapter() {
+@Override
+public void channelRead(ChannelHandlerContext context, Object bytes) {
+clock.pause(2);
+context.fireChannelRead(bytes);
+}
+
+@Override
+public void channelReadComplete(ChannelHandlerContext context) {
+completions++;
+}
+});
+}
+
+@Test
+void beyondItsOpeningAHeavyHttpConnectionWaitsAndFlushesInItsLastStep() {
+receive(OPENING_BYTES + 2 * HTTP_STEP_BYTES_MAX);
+assertEquals(OPENING_BYTES / HTTP_STEP_BYTES_MAX, socket.inboundMessages().size());
+assertTrue(paused());
+
+slices.remove().run();
+assertEquals(0, completions);
+slices.remove().run();
+
+assertEquals(1, completions);
+assertFalse(paused());
+}
+
+@Test
+void aBackendDoesNotWait() {
+reads.ofBackend(true);
+
+receive(4 * STEP_BYTES_MAX);
+
+assertEquals(4, socket.inboundMessages().size());
+assertFalse(paused());
+}
+
+@Test
+void waitingBytesMoveToTheUsersSliceWhenTheClientSignsIn() {
+signedIn = false;
+receive(OPENING_BYTES + 3 * STEP_BYTES_MAX);
+reads.handOver(this);
+slices.remove().run();
+assertEquals(1, slices.size());
+
+signedIn = true;
+sliceUsedUp = false;
+slices.remove().run();
+
+assertEquals(0, slices.size());
+assertEquals(0, backlog);
+assertFalse(paused());
+}
 
     @Test
     void withinTheSliceBytesPassAtOnce() {
+reads.handOver(this);
         sliceUsedUp = false;
 
         receive(3 * STEP_BYTES_MAX);
 
         assertEquals(3, socket.inboundMessages().size());
-        assertFalse(paused);
+        assertFalse(paused());
     }
 
     @Test
     void beyondItTheyPassInStepsWhileTheSocketIsPaused() {
+reads.handOver(this);
         receive(STEP_BYTES_MAX + 1);
-        assertTrue(paused);
+        assertTrue(paused());
         assertEquals(STEP_BYTES_MAX + 1, backlog);
 
         slices.remove().run();
         assertEquals(1, socket.inboundMessages().size());
-        assertTrue(paused);
+        assertTrue(paused());
         slices.remove().run();
 
         assertEquals(2, socket.inboundMessages().size());
-        assertFalse(paused);
+        assertFalse(paused());
         assertEquals(0, backlog);
     }
 
     @Test
     void aBacklogOverTheLimitIsReleasedAndTheSocketStaysPaused() {
+reads.handOver(this);
         ByteBuf bytes = receive(BACKLOG_MAX + 1);
 
         slices.remove().run();
@@ -57,11 +128,12 @@ class SlicedReadsTest implements SlicedReads.Owner {
         assertEquals(0, bytes.refCnt());
         assertEquals(0, socket.inboundMessages().size());
         assertEquals(0, backlog);
-        assertTrue(paused);
+        assertTrue(paused());
     }
 
     @Test
     void aClosedSocketGetsOneMoreStep() {
+reads.handOver(this);
         receive(2 * STEP_BYTES_MAX);
 
         socket.close();
@@ -77,12 +149,15 @@ class SlicedReadsTest implements SlicedReads.Owner {
     }
 
     @Override
-    public void runInSlice(Runnable work) {
+    public boolean runInSlice(Runnable work) {
+if (signedIn) {
         if (sliceUsedUp) {
             slices.add(work);
         } else {
             work.run();
         }
+}
+return signedIn;
     }
 
     @Override
@@ -91,8 +166,7 @@ class SlicedReadsTest implements SlicedReads.Owner {
         return backlog <= BACKLOG_MAX;
     }
 
-    @Override
-    public void pause(boolean wanted) {
-        paused = wanted;
+    private boolean paused() {
+return !socket.config().isAutoRead();
     }
 }

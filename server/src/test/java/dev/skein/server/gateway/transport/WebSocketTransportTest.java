@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.transport;
 
+import dev.skein.server.runtime.loop.ConnectionSlices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.skein.server.gateway.protocol.Codecs;
@@ -23,11 +24,15 @@ class WebSocketTransportTest {
 
     @Test
     void anIncompleteMessageDoesNotEndAPause() {
-        WebSocketTransport transport = new WebSocketTransport(connection, Codecs.JSON, new ManualLoop(), false);
+        ManualLoop loop = new ManualLoop();
+SlicedReads sliced = new SlicedReads(connection, new ConnectionSlices(loop::execute, loop).open());
+connection.pipeline().addFirst(sliced);
+WebSocketTransport transport = new WebSocketTransport(sliced, Codecs.JSON, loop, false);
         transport.pauseReading(true);
         reads = 0;
 
-        connection.writeInbound(new TextWebSocketFrame(false, 0, Unpooled.wrappedBuffer(new byte[] {'{'})));
+        connection.pipeline().context(sliced)
+.fireChannelRead(new TextWebSocketFrame(false, 0, Unpooled.wrappedBuffer(new byte[] {'{'}))).fireChannelReadComplete();
         assertEquals(0, reads);
 
         transport.pauseReading(false);

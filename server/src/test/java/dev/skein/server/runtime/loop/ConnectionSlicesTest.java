@@ -1,0 +1,106 @@
+package dev.skein.server.runtime.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.runtime.loop.ConnectionSlices.Account;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class ConnectionSlicesTest {
+
+    private final ManualLoop clock = new ManualLoop();
+    private final Queue<Runnable> shared = new ArrayDeque<>();
+    private final List<String> done = new ArrayList<>();
+    private final ConnectionSlices slices = new ConnectionSlices(shared::add, clock);
+
+    @Test
+    void aLightConnectionDoesNotWaitBehindHeavyOnes() {
+        submit(used(5), "heavy");
+
+        submit(slices.open(), "light");
+
+        assertEquals(List.of("light"), done);
+    }
+
+    @Test
+    void heavyConnectionsRunTheLightestFirst() {
+        submit(used(50), "most");
+        submit(used(5), "least");
+        submit(used(20), "more");
+
+        runShared(3);
+
+        assertEquals(List.of("least", "more", "most"), done);
+    }
+
+    @Test
+    void theHeaviestDoesNotStarveBehindOneThatKeepsBusy() {
+        submit(used(500), "paused by a collection");
+        loop(used(2));
+
+        runShared(1_000);
+
+        assertEquals(List.of("paused by a collection"), done);
+    }
+
+    @Test
+    void usageIsForgotten() {
+        Account account = used(50);
+        clock.pause(4_000);
+
+        submit(account, "later");
+
+        assertEquals(List.of("later"), done);
+    }
+
+    @Test
+    void workThatAddsMoreWorkCannotEscapeItsUsage() {
+        loop(slices.open());
+
+        assertEquals(1, shared.size());
+    }
+
+    @Test
+    void anyNumberOfHeavyConnectionsHoldTheLoopForOneSlice() {
+        TimeSlices users = new TimeSlices(clock, clock, 0);
+        List<Account> accounts = new ArrayList<>();
+        for (int i = 0; i < 32; i++) {
+            accounts.add(users.openAccount());
+            accounts.get(i).run(() -> clock.pause(5));
+        }
+
+        accounts.forEach(account -> account.run(() -> {
+            clock.pause(1);
+            done.add("step");
+        }));
+
+        assertEquals(List.of("step"), done);
+    }
+
+    private Account used(int millis) {
+        Account account = slices.open();
+        account.run(() -> clock.pause(millis));
+        return account;
+    }
+
+    private void loop(Account account) {
+        account.run(() -> {
+            clock.pause(1);
+            loop(account);
+        });
+    }
+
+    private void submit(Account account, String name) {
+        account.run(() -> done.add(name));
+    }
+
+    private void runShared(int steps) {
+        for (int i = 0; i < steps; i++) {
+            shared.remove().run();
+        }
+    }
+}
