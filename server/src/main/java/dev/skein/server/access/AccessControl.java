@@ -17,6 +17,7 @@ import dev.skein.server.access.token.ChannelGrant;
 import dev.skein.server.access.token.Grant;
 import dev.skein.server.access.token.TokenVerifier;
 import dev.skein.server.config.AccessConfig;
+import dev.skein.server.config.IssuerConfig.Holders;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -153,6 +154,19 @@ public final class AccessControl implements AutoCloseable {
         String expected = "the header X-API-Key, Authorization: apikey KEY, or the parameter api_key";
         return new AccessVerdict.Refused(refusals.record(
                 first != null ? first : new RefusedCredential(RefusalCause.MISSING, "API key", "missing", expected)));
+    }
+
+    /** Whether {@link #authenticateApiKeys} would grant a key that users do not hold. It records no refusal. */
+    public boolean hasBackendKey(List<String> offered) {
+        return offered.stream().anyMatch(this::isBackendKey);
+    }
+
+    private boolean isBackendKey(String key) {
+        try {
+            return checked(apiKey(key)).heldBy() != Holders.USERS;
+        } catch (RefusedCredential refused) {
+            return false;
+        }
     }
 
     /** Judges a token that lets somebody follow one channel. */

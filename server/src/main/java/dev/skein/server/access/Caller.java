@@ -19,6 +19,7 @@ import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.access.token.Grant;
 import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.config.IssuerConfig;
+import dev.skein.server.runtime.loop.TimeSlices;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.Context;
@@ -109,6 +110,12 @@ public final class Caller implements UserStreams.Stream {
     /** Without access control there is no caller, and every client is a service. */
     public static long shareOf(@Nullable Caller caller) {
         return caller == null ? SERVICE_SHARE : caller.share();
+    }
+
+    /** Who is charged for an HTTP connection. Guests, who could have any number of shares, have one together. */
+    public static long connectionShareOf(@Nullable Caller caller) {
+        long share = shareOf(caller);
+        return caller != null && share != SERVICE_SHARE && caller.user().isEmpty() ? TimeSlices.UNIDENTIFIED : share;
     }
 
     /** See {@link ChannelRights#participant}. Without access control, a gateway's client is a guest. */

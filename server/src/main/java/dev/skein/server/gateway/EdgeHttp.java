@@ -1,6 +1,5 @@
 package dev.skein.server.gateway;
 
-import dev.skein.server.gateway.transport.SlicedReads;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.server.access.Usage;
@@ -21,6 +20,7 @@ import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.gateway.transport.EdgeUpgrade;
 import dev.skein.server.gateway.transport.Emulation;
+import dev.skein.server.gateway.transport.SlicedReads;
 import dev.skein.server.gateway.transport.StreamTransport;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -95,7 +95,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         RequestDeadline.received(context);
-ofBackend(context, false);
+        SlicedReads.of(context).ifPresent(SlicedReads::requestReceived);
         if (busy || feeds.isPolling()) {
             // Answers would overtake each other.
             context.close();
@@ -327,7 +327,9 @@ ofBackend(context, false);
                             + (malformed instanceof BadFrameException ? malformed.getMessage() : "invalid Protobuf"));
             return;
         }
-        answerLater(context, Emulation.emulate(sessions, asked), found -> {
+        answerLater(context, Emulation.emulate(sessions, asked), share -> {
+            boolean found = share.isPresent();
+            SlicedReads.of(context).ifPresent(reads -> share.ifPresent(reads::chargeTo));
             HttpResponseStatus status = found ? HttpResponseStatus.NO_CONTENT : HttpResponseStatus.NOT_FOUND;
             Answers.send(context, request, status, found ? "" : "no such session");
         });
@@ -363,18 +365,7 @@ ofBackend(context, false);
             answerLater(
                     context,
                     api.ask(request, target, body(request), usage),
-                    answer -> {
-                        ofBackend(context, answer.status().equals(HttpResponseStatus.OK));
-                        Answers.send(context, request, answer.status(), answer.text());
-                    });
-        }
-    }
-
-    /** Decided anew by each request, because a proxy can send those of several clients on one connection. */
-    private static void ofBackend(ChannelHandlerContext context, boolean validKey) {
-        SlicedReads reads = context.pipeline().get(SlicedReads.class);
-        if (reads != null) {
-            reads.ofBackend(validKey);
+                    answer -> Answers.send(context, request, answer.status(), answer.text()));
         }
     }
 

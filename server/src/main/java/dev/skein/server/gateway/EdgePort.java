@@ -1,6 +1,5 @@
 package dev.skein.server.gateway;
 
-import dev.skein.server.gateway.transport.SlicedReads;
 import com.google.common.collect.Iterables;
 import dev.skein.core.ByteBudget;
 import dev.skein.server.config.Address;
@@ -16,6 +15,7 @@ import dev.skein.server.gateway.http.PipeliningLimit;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.gateway.transport.SlicedReads;
 import dev.skein.server.runtime.EdgeSockets;
 import dev.skein.server.runtime.tls.EdgeTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -86,7 +86,7 @@ public final class EdgePort implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         entrance.enter(connection);
-connection.pipeline().addLast("slices", new SlicedReads(connection, parts.openAccount()));
+                        connection.pipeline().addLast("slices", new SlicedReads(connection, parts.slicesHere()));
                         tls.ifPresent(present -> connection.pipeline().addLast("tls", present.handler(connection)));
                         connection
                                 .pipeline()

@@ -6,6 +6,7 @@ import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.http.Unheard;
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.transport.SlicedReads;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
@@ -42,6 +43,7 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!refused && message instanceof HttpRequest head) {
+            SlicedReads.of(context).ifPresent(reads -> reads.requestBegins(api.isOfBackend(head)));
             request = head;
             received = 0;
             chunked = HttpUtil.isTransferEncodingChunked(head);

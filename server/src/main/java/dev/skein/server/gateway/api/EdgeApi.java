@@ -146,6 +146,19 @@ public final class EdgeApi {
                 : Optional.empty();
     }
 
+    /** Whether a request's head is that of a backend's call. */
+    boolean isOfBackend(HttpRequest request) {
+        try {
+            return serves(request.uri())
+                    && parts.access().isPresent()
+                    && parts.access()
+                            .get()
+                            .hasBackendKey(ApiKeyHeaders.offered(request, new QueryStringDecoder(request.uri())));
+        } catch (IllegalArgumentException invalidEncoding) {
+            return false;
+        }
+    }
+
     private AccessVerdict authenticate(HttpRequest request, QueryStringDecoder target) {
         return parts.access().orElseThrow().authenticateApiKeys(ApiKeyHeaders.offered(request, target));
     }

@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.channel;
 
-import dev.skein.server.runtime.loop.ConnectionSlices;
 import com.google.common.collect.Maps;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
@@ -114,8 +113,8 @@ public record EdgeParts(
         Objects.requireNonNull(slices.get(loop)).run(share, work);
     }
 
-    /** On a new connection's loop: schedules its work while its user is not known. */
-    public ConnectionSlices.Account openAccount() {
-        return Objects.requireNonNull(slices.get(loops.here(0))).openAccount();
+    /** Those of the loop that runs the caller. */
+    public TimeSlices slicesHere() {
+        return Objects.requireNonNull(slices.get(loops.here(0)));
     }
 }

@@ -25,6 +25,7 @@ import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.Subscription;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.TimeSlices;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Optional;
@@ -272,6 +273,11 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     @Override
     public long share() {
         return Caller.shareOf(caller);
+    }
+
+    /** See {@link Caller#connectionShareOf}. Before the client is admitted, there is no caller either. */
+    long connectionShare() {
+        return caller == null ? TimeSlices.UNIDENTIFIED : Caller.connectionShareOf(caller);
     }
 
     @Override

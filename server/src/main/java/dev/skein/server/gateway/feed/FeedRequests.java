@@ -12,6 +12,7 @@ import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.Targets;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.gateway.transport.SlicedReads;
 import dev.skein.wire.Errors;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -112,7 +113,11 @@ public final class FeedRequests {
             ChannelHandlerContext context, FullHttpRequest request, String channel, Optional<FeedPosition> position) {
         PollSink sink = new PollSink(
                 (status, text) -> {
+                    Feed answered = polling;
                     polling = null;
+                    if (answered != null) {
+                        SlicedReads.of(context).ifPresent(reads -> reads.chargeTo(answered.connectionShare()));
+                    }
                     Answers.send(context, request, status, text);
                 },
                 position,

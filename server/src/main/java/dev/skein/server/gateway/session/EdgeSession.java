@@ -27,6 +27,7 @@ import dev.skein.server.messaging.fanout.StartPace;
 import dev.skein.server.messaging.fanout.Subscription;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.loop.TimeSlices;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -48,6 +49,7 @@ public final class EdgeSession implements Live {
     private final Transport transport;
     private final ClientConnection client;
     private final SessionCredential credential;
+    private volatile long connectionShare = TimeSlices.UNIDENTIFIED;
     private final SessionChannels channels;
     private final CommandOrder order;
     private final Asking asking;
@@ -243,6 +245,11 @@ public final class EdgeSession implements Live {
         }
         parts.runInSlice(loop, Caller.shareOf(caller), work);
         return true;
+    }
+
+    /** See {@link Caller#connectionShareOf}. Thread-safe. */
+    long connectionShare() {
+        return connectionShare;
     }
 
     /** More undecoded bytes wait, or fewer. Returns false if that is over a limit, which ends the session. */
@@ -457,6 +464,7 @@ public final class EdgeSession implements Live {
                 .charge(this, credential.requester().share(), Caller.connectionsMaxOf(credential.caller()))) {
             return;
         }
+        connectionShare = Caller.connectionShareOf(credential.caller());
         state = State.CONNECTING;
         connectingNanos = parts.time().nanoTime();
         ConnectionClaims claims = credential.claims();

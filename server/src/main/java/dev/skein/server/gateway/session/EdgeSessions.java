@@ -23,6 +23,7 @@ import dev.skein.server.runtime.loop.Loop;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -118,15 +119,14 @@ public final class EdgeSessions implements GatewayCalls {
         return parts;
     }
 
-    /** A frame of a session that another connection brought; false when there is no such session here. */
     @Override
-    public boolean emulate(String secret, byte[] frame) {
+    public OptionalLong emulate(String secret, byte[] frame) {
         EdgeSession session = emulated.get(secret);
         if (session == null) {
-            return false;
+            return OptionalLong.empty();
         }
         session.loop().execute(() -> session.received(frame));
-        return true;
+        return OptionalLong.of(session.connectionShare());
     }
 
     /** Has the sessions of a user that are meant do something; answers how many. */

@@ -38,13 +38,13 @@ public final class EdgeUpgrade {
             EdgeSessions sessions, ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
         ClientRequest opening = sessions.parts().hooks().request("websocket", request.headers());
         SlicedReads reads = context.pipeline().get(SlicedReads.class);
-String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
+        String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
         handshake(context, request, target, protocols, handshaker -> {
             Codec codec = codec(handshaker, target);
             boolean inParts =
                     target.parameters().getOrDefault("skein_parts", List.of()).contains("1");
-            var transport = new WebSocketTransport(
-                    reads, codec, sessions.parts().time(), inParts);
+            var transport =
+                    new WebSocketTransport(reads, codec, sessions.parts().time(), inParts);
             opened(sessions, context, transport, opening, Optional.empty());
         });
     }
@@ -62,7 +62,7 @@ String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol
             Optional<String> connect) {
         ClientRequest opening = sessions.parts().hooks().request("uni_websocket", request.headers());
         SlicedReads reads = context.pipeline().get(SlicedReads.class);
-Optional<byte[]> first = connect.map(text -> text.getBytes(StandardCharsets.UTF_8));
+        Optional<byte[]> first = connect.map(text -> text.getBytes(StandardCharsets.UTF_8));
         handshake(
                 context,
                 request,
@@ -72,9 +72,7 @@ Optional<byte[]> first = connect.map(text -> text.getBytes(StandardCharsets.UTF_
                         sessions,
                         context,
                         new WebSocketTransport(
-                                reads, Codecs.PUSHES,
-                                sessions.parts().time(),
-                                false),
+                                reads, Codecs.PUSHES, sessions.parts().time(), false),
                         opening,
                         first));
     }

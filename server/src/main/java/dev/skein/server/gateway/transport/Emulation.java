@@ -7,8 +7,10 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.runtime.loop.TimeSlices;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -23,19 +25,19 @@ public final class Emulation {
 
     private Emulation() {}
 
-    /** Whether there is such a session; completes on any thread. */
-    public static CompletionStage<Boolean> emulate(EdgeSessions sessions, EmulationRequest asked) {
+    /** Who is charged for the session's connections; empty if there is no such session. Completes on any thread. */
+    public static CompletionStage<OptionalLong> emulate(EdgeSessions sessions, EmulationRequest asked) {
         if (asked.getNode().equals(sessions.parts().node())) {
             return CompletableFuture.completedFuture(
                     sessions.emulate(asked.getSession(), asked.getData().toByteArray()));
         }
         return peer(asked.getNode())
                 .map(there -> forward(sessions.parts().peers(), there, asked))
-                .orElse(CompletableFuture.completedFuture(false));
+                .orElse(CompletableFuture.completedFuture(OptionalLong.empty()));
     }
 
     /** The session is another node's: a balancer stands before the nodes. */
-    private static CompletableFuture<Boolean> forward(PeerCalls peers, NodeId there, EmulationRequest asked) {
+    private static CompletableFuture<OptionalLong> forward(PeerCalls peers, NodeId there, EmulationRequest asked) {
 
         EmulateRequest forwarded = EmulateRequest.newBuilder()
                 .setSession(asked.getSession())
@@ -50,7 +52,10 @@ public final class Emulation {
                     if (failure != null) {
                         log.debug("{} was not reached: {}", asked.getNode(), failure.toString());
                     }
-                    return failure == null && answer.getFound();
+                    if (failure != null || !answer.getFound()) {
+                        return OptionalLong.empty();
+                    }
+                    return OptionalLong.of(answer.hasShare() ? answer.getShare() : TimeSlices.UNIDENTIFIED);
                 });
     }
 

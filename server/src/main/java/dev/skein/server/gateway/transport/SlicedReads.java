@@ -1,19 +1,22 @@
 package dev.skein.server.gateway.transport;
 
+import dev.skein.server.access.Caller;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.runtime.loop.ConnectionSlices;
+import dev.skein.server.runtime.loop.TimeSlices;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decrypts, decodes and handles a socket's bytes in time slices, whatever they hold: in its user's once a WebSocket's
- * client has signed in, otherwise on the connection's account. While bytes wait, the socket is not read. It is the
- * first handler of the pipeline. Runs on the connection's event loop.
+ * Decrypts, decodes and handles a socket's bytes in time slices, whatever they hold: in those of a WebSocket's user,
+ * or of the user of the last HTTP request. Without one they run on the connection's account. While bytes wait, the
+ * socket is not read. It is the first handler of the pipeline. Runs on the connection's event loop.
  */
 public final class SlicedReads extends ChannelDuplexHandler {
 
@@ -29,6 +32,9 @@ public final class SlicedReads extends ChannelDuplexHandler {
      */
     static final int OPENING_BYTES = 8 << 10;
 
+    /** What is still decoded of a closed socket: the largest TLS record, which may hold a request's head. */
+    static final int LAST_BYTES_MAX = 18 << 10;
+
     /** The session of a WebSocket. */
     interface Session {
 
@@ -40,26 +46,46 @@ public final class SlicedReads extends ChannelDuplexHandler {
     }
 
     private final Channel connection;
+    private final TimeSlices slices;
     private final ConnectionSlices.Account account;
     private final Queue<ByteBuf> waiting = new ArrayDeque<>(1);
     private @Nullable Session session;
+    private long share = TimeSlices.UNIDENTIFIED;
     private long passedBytes;
-private int waitingBytes;
+    private int waitingBytes;
     private int chargedBytes;
-    private boolean backend;
+
     private boolean stepping;
     private boolean deferred;
     private boolean commandsWait;
     private boolean discarding;
 
-    public SlicedReads(Channel connection, ConnectionSlices.Account account) {
+    public SlicedReads(Channel connection, TimeSlices slices) {
         this.connection = connection;
-        this.account = account;
+        this.slices = slices;
+        this.account = slices.openAccount();
     }
 
-    /** Whether the connection's last request had a valid API key. Backends do not wait. */
-    public void ofBackend(boolean valid) {
-        backend = valid;
+    /** Empty once the connection has closed. */
+    public static Optional<SlicedReads> of(ChannelHandlerContext context) {
+        return Optional.ofNullable(context.pipeline().get(SlicedReads.class));
+    }
+
+    /** From a head with a backend's API key to the next head without one, nothing waits. */
+    public void requestBegins(boolean ofBackend) {
+        if (ofBackend || isBackend()) {
+            share = ofBackend ? Caller.SERVICE_SHARE : TimeSlices.UNIDENTIFIED;
+        }
+    }
+
+    /** Each request must show its user anew, because a proxy can send those of several clients on one connection. */
+    public void requestReceived() {
+        share = isBackend() ? share : TimeSlices.UNIDENTIFIED;
+    }
+
+    /** The last request was this user's, so the next one is decoded in their time slices. */
+    public void chargeTo(long user) {
+        share = user;
     }
 
     Channel connection() {
@@ -68,6 +94,7 @@ private int waitingBytes;
 
     void handOver(Session opened) {
         session = opened;
+        share = TimeSlices.UNIDENTIFIED;
     }
 
     /** Decoded commands wait, so the socket must not be read either. */
@@ -90,7 +117,7 @@ private int waitingBytes;
             scheduleStep(context);
         }
         if (stepping) {
-            defer();
+            defer(context);
         }
     }
 
@@ -106,21 +133,25 @@ private int waitingBytes;
         }
     }
 
-    /** The pipeline is about to be taken apart, so one more step is all that the client gets. */
+    /** The pipeline is about to be taken apart, so what waits cannot wait longer. */
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        for (int passed = 0; passed < stepBytesMax() && !waiting.isEmpty(); ) {
-            passed += passOn(context);
-        }
+        passOnLast(context);
         discard();
         context.fireChannelInactive();
     }
 
     private void scheduleStep(ChannelHandlerContext context) {
         Runnable step = () -> step(context);
-        if (session == null || !session.runInSlice(step)) {
-            account.exempt(backend || passedBytes < OPENING_BYTES);
-account.run(step);
+        if (session != null && session.runInSlice(step)) {
+            return;
+        }
+        if (passedBytes < OPENING_BYTES) {
+            slices.run(Caller.SERVICE_SHARE, step);
+        } else if (share == TimeSlices.UNIDENTIFIED) {
+            account.run(step);
+        } else {
+            slices.run(share, step);
         }
     }
 
@@ -141,8 +172,20 @@ account.run(step);
         }
     }
 
+    private boolean isBackend() {
+        return share == Caller.SERVICE_SHARE;
+    }
+
+    /** Passes on a little more, and everything of a backend's. */
+    private void passOnLast(ChannelHandlerContext context) {
+        int max = session == null ? LAST_BYTES_MAX : STEP_BYTES_MAX;
+        for (long passed = 0; !waiting.isEmpty() && (passed < max || isBackend()); ) {
+            passed += passOn(context);
+        }
+    }
+
     private int stepBytesMax() {
-        return session == null && !backend ? HTTP_STEP_BYTES_MAX : STEP_BYTES_MAX;
+        return session == null && !isBackend() ? HTTP_STEP_BYTES_MAX : STEP_BYTES_MAX;
     }
 
     private int passOn(ChannelHandlerContext context) {
@@ -151,16 +194,22 @@ account.run(step);
         ByteBuf part = first.readableBytes() > max ? first.readRetainedSlice(max) : waiting.remove();
         int bytes = part.readableBytes();
         waitingBytes -= bytes;
-passedBytes += bytes;
+        passedBytes += bytes;
         context.fireChannelRead(part);
         return bytes;
     }
 
     /** A pause is no bound, because Netty reads a socket that its peer has closed to the end. */
-    private void defer() {
+    private void defer(ChannelHandlerContext context) {
         deferred = true;
         updatePause();
-        if (!charge()) {
+        if (charge()) {
+            return;
+        }
+        if (session == null) {
+            passOnLast(context);
+        }
+        if (!isBackend()) {
             discard();
         }
     }

@@ -12,7 +12,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
@@ -37,7 +36,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     private final Channel connection;
     private final SlicedReads reads;
-private final Codec codec;
+    private final Codec codec;
     private final FrameWriter frames;
     private @Nullable EdgeSession session;
     private boolean closing;
@@ -45,8 +44,6 @@ private final Codec codec;
 
     /** What the client has pinged since it was pinged itself. */
     private int pings;
-
-    
 
     /** The bytes that were sent up to the session's last ping. */
     private long pingedAtBytes;

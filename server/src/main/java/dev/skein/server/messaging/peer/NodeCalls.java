@@ -256,9 +256,11 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void emulate(EmulateRequest request, StreamObserver<EmulateResponse> out) {
-        boolean found = edge.isPresent()
-                && edge.get().emulate(request.getSession(), request.getFrame().toByteArray());
-        out.onNext(EmulateResponse.newBuilder().setFound(found).build());
+        EmulateResponse.Builder response = EmulateResponse.newBuilder();
+        edge.ifPresent(gateway -> gateway.emulate(
+                        request.getSession(), request.getFrame().toByteArray())
+                .ifPresent(share -> response.setFound(true).setShare(share)));
+        out.onNext(response.build());
         out.onCompleted();
     }
 

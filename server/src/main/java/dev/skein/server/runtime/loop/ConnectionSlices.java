@@ -8,34 +8,27 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Schedules the work of connections whose user is not known, on one event loop. A connection that has used little time
- * lately runs at once. The others share a single time slice, the lightest first, so together they delay the loop no
- * more than one user does. Owned by the loop.
+ * Schedules the work of connections whose user is not known, on one event loop. They share a single time slice, so
+ * together they delay the loop no more than one user does. The one that has used least lately goes first. Owned by the
+ * loop.
  *
- * <p>Usage decays exponentially. It is kept as the instant at which it will have fallen to {@link #FREE_NANOS}, so the
- * order of waiting connections does not change with time, and a heavy one does not starve.
+ * <p>Usage decays exponentially. It is kept as the instant at which it will have fallen to one nanosecond, so the order
+ * of waiting connections does not change with time, and a heavy one does not starve.
  */
 public final class ConnectionSlices {
 
-    /** Recent usage up to which a connection does not wait. */
-    static final long FREE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
     /** The time in which usage falls by a factor of e. */
-    private static final long DECAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** A new connection starts as one that has been idle for this long. */
-    private static final long IDLE_NANOS = 20 * DECAY_NANOS;
+    private static final double DECAY_NANOS = (double) TimeUnit.SECONDS.toNanos(1);
 
     private final Executor sharedSlice;
     private final TimeSource time;
-    private final Queue<Account> heavy = new PriorityQueue<>((a, b) -> Long.signum(a.freeAtNanos - b.freeAtNanos));
+    private final Queue<Account> ready = new PriorityQueue<>((a, b) -> Long.signum(a.idleAtNanos - b.idleAtNanos));
 
     /** The work and the usage of one connection. The caller bounds how much may wait. */
     public final class Account {
         private final Queue<Runnable> waiting = new ArrayDeque<>(1);
-        private long freeAtNanos = time.nanoTime() - IDLE_NANOS;
+        private long idleAtNanos = time.nanoTime();
         private boolean active;
-        private boolean exempt;
 
         private Account() {}
 
@@ -43,24 +36,15 @@ public final class ConnectionSlices {
         public void run(Runnable work) {
             waiting.add(work);
             if (!active) {
-                active = true;
-                serve();
+                enqueue();
             }
         }
 
-        /** Work of an exempt connection does not wait. Its usage still counts afterwards. */
-        public void exempt(boolean wanted) {
-            exempt = wanted;
-        }
-
-        private void serve() {
-            while (!waiting.isEmpty() && (exempt || freeAtNanos - time.nanoTime() <= 0)) {
-                runNext();
-            }
+        private void enqueue() {
             active = !waiting.isEmpty();
             if (active) {
-                heavy.add(this);
-                sharedSlice.execute(ConnectionSlices.this::serveLightest);
+                ready.add(this);
+                sharedSlice.execute(() -> ready.remove().runNext());
             }
         }
 
@@ -68,24 +52,19 @@ public final class ConnectionSlices {
             long start = time.nanoTime();
             IoLoop.guarded(waiting.remove());
             long end = time.nanoTime();
-            double usage = Math.exp((double) (freeAtNanos - end) / DECAY_NANOS) + (double) (end - start) / FREE_NANOS;
-            freeAtNanos = end + (long) Math.max(-IDLE_NANOS, DECAY_NANOS * Math.log(usage));
+            double usageNanos = Math.exp((double) (idleAtNanos - end) / DECAY_NANOS) + (double) (end - start);
+            idleAtNanos = end + (long) (DECAY_NANOS * Math.log(Math.max(1, usageNanos)));
+            enqueue();
         }
     }
 
     /** @param sharedSlice runs work in the time slice of one user, without recursion */
-    public ConnectionSlices(Executor sharedSlice, TimeSource time) {
+    ConnectionSlices(Executor sharedSlice, TimeSource time) {
         this.sharedSlice = sharedSlice;
         this.time = time;
     }
 
-    public Account open() {
+    Account open() {
         return new Account();
-    }
-
-    private void serveLightest() {
-        Account lightest = heavy.remove();
-        lightest.runNext();
-        lightest.serve();
     }
 }

@@ -21,12 +21,12 @@ public final class TimeSlices {
     private static final int ROUND_PER_SLICE = 4;
 
     /** The share of all connections without a known user. Those of users are odd. */
-    private static final long UNIDENTIFIED = 2;
+    public static final long UNIDENTIFIED = 2;
 
     private final Loop loop;
     private final TimeSource time;
     private final long exempt;
-private final ConnectionSlices connections;
+    private final ConnectionSlices connections;
 
     /** Those that have run in this round. */
     private final Map<Long, User> users = new HashMap<>();

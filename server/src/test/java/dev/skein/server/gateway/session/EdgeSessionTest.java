@@ -123,7 +123,7 @@ class EdgeSessionTest {
             loop.advance(100);
         }
         loop.advance(18_000);
-        assertTrue(sessions.emulate(emulated.session.secret(), utf8(PONG)));
+        assertTrue(sessions.emulate(emulated.session.secret(), utf8(PONG)).isPresent());
         loop.advance(7_500);
         assertEquals(List.of(PING), emulated.taken());
         loop.advance(18_000);
@@ -137,13 +137,13 @@ class EdgeSessionTest {
         Client emulated = new Client(true).open().says(CONNECT);
         emulated.taken();
         byte[] publish = utf8("{\"id\":2,\"publish\":{\"channel\":\"c\"}}");
-        assertFalse(sessions.emulate("", publish));
-        assertFalse(sessions.emulate("guessed", publish));
-        assertTrue(sessions.emulate(emulated.session.secret(), publish));
+        assertFalse(sessions.emulate("", publish).isPresent());
+        assertFalse(sessions.emulate("guessed", publish).isPresent());
+        assertTrue(sessions.emulate(emulated.session.secret(), publish).isPresent());
         loop.run();
         assertTrue(emulated.taken().get(0).startsWith("{\"id\":2,\"error\":{\"code\":107"));
         emulated.session.gone();
-        assertFalse(sessions.emulate(emulated.session.secret(), publish));
+        assertFalse(sessions.emulate(emulated.session.secret(), publish).isPresent());
     }
 
     @Test

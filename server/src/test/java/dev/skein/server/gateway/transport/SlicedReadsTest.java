@@ -1,22 +1,26 @@
 package dev.skein.server.gateway.transport;
 
 import static dev.skein.server.gateway.transport.SlicedReads.HTTP_STEP_BYTES_MAX;
+import static dev.skein.server.gateway.transport.SlicedReads.LAST_BYTES_MAX;
 import static dev.skein.server.gateway.transport.SlicedReads.OPENING_BYTES;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelHandlerContext;
-import org.junit.jupiter.api.BeforeEach;
-import dev.skein.server.loopback.ManualLoop;
-import dev.skein.server.runtime.loop.ConnectionSlices;
 import static dev.skein.server.gateway.transport.SlicedReads.STEP_BYTES_MAX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.server.access.Caller;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.runtime.loop.ConnectionSlices;
+import dev.skein.server.runtime.loop.TimeSlices;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SlicedReadsTest implements SlicedReads.Session {
@@ -24,75 +28,133 @@ class SlicedReadsTest implements SlicedReads.Session {
     private static final int BACKLOG_MAX = 4 * STEP_BYTES_MAX;
 
     private final ManualLoop clock = new ManualLoop();
-private final Queue<Runnable> slices = new ArrayDeque<>();
-private final EmbeddedChannel socket = new EmbeddedChannel();
-private final SlicedReads reads = new SlicedReads(socket, new ConnectionSlices(slices::add, clock).open());
-private boolean signedIn = true;
-private int completions;
+    private final Queue<Runnable> slices = new ArrayDeque<>();
+    private final EmbeddedChannel socket = new EmbeddedChannel();
+    private final TimeSlices timeSlices = new TimeSlices(clock, clock, Caller.SERVICE_SHARE);
+    private final SlicedReads reads = new SlicedReads(socket, timeSlices);
+    private int keyAtBytes = Integer.MAX_VALUE;
+    private int passed;
+    private int completions;
     private boolean sliceUsedUp = true;
-    
+
     private int backlog;
 
-@BeforeEach
-void install() {
-socket.pipeline().addLast(reads, new ChannelInboundHandlerAdapter() {
-@Override
-public void channelRead(ChannelHandlerContext context, Object bytes) {
-clock.pause(2);
-context.fireChannelRead(bytes);
-}
+    @BeforeEach
+    void install() {
+        socket.pipeline().addLast(reads, new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                clock.pause(2);
+                passed += ((ByteBuf) bytes).readableBytes();
+                if (passed >= keyAtBytes) {
+                    reads.requestBegins(true);
+                }
+                context.fireChannelRead(bytes);
+            }
 
-@Override
-public void channelReadComplete(ChannelHandlerContext context) {
-completions++;
-}
-});
-}
+            @Override
+            public void channelReadComplete(ChannelHandlerContext context) {
+                completions++;
+            }
+        });
+    }
 
-@Test
-void beyondItsOpeningAHeavyHttpConnectionWaitsAndFlushesInItsLastStep() {
-receive(OPENING_BYTES + 2 * HTTP_STEP_BYTES_MAX);
-assertEquals(OPENING_BYTES / HTTP_STEP_BYTES_MAX, socket.inboundMessages().size());
-assertTrue(paused());
+    @Test
+    void beyondItsOpeningAHeavyHttpConnectionWaitsAndFlushesInItsLastStep() {
+        receive(OPENING_BYTES + 2 * HTTP_STEP_BYTES_MAX);
+        assertEquals(OPENING_BYTES + HTTP_STEP_BYTES_MAX, passed);
+        assertTrue(paused());
+        assertEquals(0, completions);
 
-slices.remove().run();
-assertEquals(0, completions);
-slices.remove().run();
+        clock.advance(0);
 
-assertEquals(1, completions);
-assertFalse(paused());
-}
+        assertEquals(1, completions);
+        assertFalse(paused());
+    }
 
-@Test
-void aBackendDoesNotWait() {
-reads.ofBackend(true);
+    @Test
+    void aBackendDoesNotWait() {
+        reads.requestBegins(true);
+        reads.requestReceived();
 
-receive(4 * STEP_BYTES_MAX);
+        receive(4 * STEP_BYTES_MAX);
 
-assertEquals(4, socket.inboundMessages().size());
-assertFalse(paused());
-}
+        assertEquals(4 * STEP_BYTES_MAX, passed);
+    }
 
-@Test
-void waitingBytesMoveToTheUsersSliceWhenTheClientSignsIn() {
-signedIn = false;
-receive(OPENING_BYTES + 3 * STEP_BYTES_MAX);
-reads.handOver(this);
-slices.remove().run();
-assertEquals(1, slices.size());
+    @Test
+    void theNextRequestWithoutAKeyEndsThat() {
+        reads.requestBegins(true);
+        reads.requestBegins(false);
 
-signedIn = true;
-sliceUsedUp = false;
-slices.remove().run();
+        receive(4 * STEP_BYTES_MAX);
 
-assertEquals(0, slices.size());
-assertEquals(0, backlog);
-assertFalse(paused());
-}
+        assertTrue(paused());
+    }
+
+    @Test
+    void aKnownUserDoesNotWaitBehindUnidentifiedConnections() {
+        receive(OPENING_BYTES);
+        ConnectionSlices.Account stranger = timeSlices.openAccount();
+        stranger.run(() -> clock.pause(50));
+        stranger.run(() -> {});
+        reads.chargeTo(1);
+
+        receive(1);
+        assertFalse(paused());
+
+        reads.requestReceived();
+        receive(1);
+        assertTrue(paused());
+    }
+
+    @Test
+    void aBackendThatClosesBehindItsFirstRequestLosesNothing() {
+        keyAtBytes = OPENING_BYTES + LAST_BYTES_MAX;
+        receive(8 * STEP_BYTES_MAX);
+
+        socket.close();
+
+        assertEquals(8 * STEP_BYTES_MAX, passed);
+    }
+
+    @Test
+    void norDoesItWhenItsRequestExceedsTheBacklogLimit() {
+        keyAtBytes = OPENING_BYTES + LAST_BYTES_MAX;
+        receive(2 * EdgeLimits.BACKLOG_BYTES_MAX);
+        receive(1);
+
+        socket.close();
+
+        assertEquals(2 * EdgeLimits.BACKLOG_BYTES_MAX + 1, passed);
+    }
+
+    @Test
+    void withoutAKeyTheRestOfAClosedSocketIsReleased() {
+        ByteBuf bytes = receive(2 * EdgeLimits.BACKLOG_BYTES_MAX);
+
+        assertEquals(OPENING_BYTES + HTTP_STEP_BYTES_MAX + LAST_BYTES_MAX, passed);
+        socket.releaseInbound();
+        assertEquals(0, bytes.refCnt());
+    }
+
+    @Test
+    void waitingBytesMoveToTheUsersSliceWhenTheClientSignsIn() {
+        receive(OPENING_BYTES + 3 * STEP_BYTES_MAX);
+        reads.handOver(this);
+        clock.advance(0);
+
+        sliceUsedUp = false;
+        slices.remove().run();
+
+        assertEquals(OPENING_BYTES + 3 * STEP_BYTES_MAX, passed);
+        assertEquals(0, backlog);
+        assertFalse(paused());
+    }
 
     @Test
     void withinTheSliceBytesPassAtOnce() {
-reads.handOver(this);
+        reads.handOver(this);
         sliceUsedUp = false;
 
         receive(3 * STEP_BYTES_MAX);
@@ -103,7 +165,7 @@ reads.handOver(this);
 
     @Test
     void beyondItTheyPassInStepsWhileTheSocketIsPaused() {
-reads.handOver(this);
+        reads.handOver(this);
         receive(STEP_BYTES_MAX + 1);
         assertTrue(paused());
         assertEquals(STEP_BYTES_MAX + 1, backlog);
@@ -120,7 +182,7 @@ reads.handOver(this);
 
     @Test
     void aBacklogOverTheLimitIsReleasedAndTheSocketStaysPaused() {
-reads.handOver(this);
+        reads.handOver(this);
         ByteBuf bytes = receive(BACKLOG_MAX + 1);
 
         slices.remove().run();
@@ -133,7 +195,7 @@ reads.handOver(this);
 
     @Test
     void aClosedSocketGetsOneMoreStep() {
-reads.handOver(this);
+        reads.handOver(this);
         receive(2 * STEP_BYTES_MAX);
 
         socket.close();
@@ -150,14 +212,12 @@ reads.handOver(this);
 
     @Override
     public boolean runInSlice(Runnable work) {
-if (signedIn) {
         if (sliceUsedUp) {
             slices.add(work);
         } else {
             work.run();
         }
-}
-return signedIn;
+        return true;
     }
 
     @Override
@@ -167,6 +227,6 @@ return signedIn;
     }
 
     private boolean paused() {
-return !socket.config().isAutoRead();
+        return !socket.config().isAutoRead();
     }
 }

@@ -18,19 +18,23 @@ class ConnectionSlicesTest {
     private final ConnectionSlices slices = new ConnectionSlices(shared::add, clock);
 
     @Test
-    void aLightConnectionDoesNotWaitBehindHeavyOnes() {
+    void aNewConnectionOvertakesHeavyOnes() {
         submit(used(5), "heavy");
-
         submit(slices.open(), "light");
+
+        runShared(1);
 
         assertEquals(List.of("light"), done);
     }
 
     @Test
     void heavyConnectionsRunTheLightestFirst() {
-        submit(used(50), "most");
-        submit(used(5), "least");
-        submit(used(20), "more");
+        Account most = used(50);
+        Account least = used(5);
+        Account more = used(20);
+        submit(most, "most");
+        submit(least, "least");
+        submit(more, "more");
 
         runShared(3);
 
@@ -39,8 +43,9 @@ class ConnectionSlicesTest {
 
     @Test
     void theHeaviestDoesNotStarveBehindOneThatKeepsBusy() {
+        Account busy = used(2);
         submit(used(500), "paused by a collection");
-        loop(used(2));
+        loop(busy);
 
         runShared(1_000);
 
@@ -52,25 +57,20 @@ class ConnectionSlicesTest {
         Account account = used(50);
         clock.pause(4_000);
 
-        submit(account, "later");
+        submit(used(5), "recent");
+        submit(account, "long ago");
 
-        assertEquals(List.of("later"), done);
+        runShared(1);
+
+        assertEquals(List.of("long ago"), done);
     }
 
     @Test
-    void workThatAddsMoreWorkCannotEscapeItsUsage() {
-        loop(slices.open());
-
-        assertEquals(1, shared.size());
-    }
-
-    @Test
-    void anyNumberOfHeavyConnectionsHoldTheLoopForOneSlice() {
+    void anyNumberOfConnectionsHoldTheLoopForOneSlice() {
         TimeSlices users = new TimeSlices(clock, clock, 0);
         List<Account> accounts = new ArrayList<>();
         for (int i = 0; i < 32; i++) {
             accounts.add(users.openAccount());
-            accounts.get(i).run(() -> clock.pause(5));
         }
 
         accounts.forEach(account -> account.run(() -> {
@@ -84,6 +84,7 @@ class ConnectionSlicesTest {
     private Account used(int millis) {
         Account account = slices.open();
         account.run(() -> clock.pause(millis));
+        runShared(1);
         return account;
     }
 
