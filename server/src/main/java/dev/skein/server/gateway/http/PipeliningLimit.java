@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.http;
 
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpRequest;
@@ -19,8 +20,7 @@ public final class PipeliningLimit extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!closed
                 && message instanceof HttpRequest
-                && (++requestsOfRead > EdgeLimits.PIPELINED_REQUESTS_MAX
-                        || !context.channel().isWritable())) {
+                && (++requestsOfRead > EdgeLimits.PIPELINED_REQUESTS_MAX || isPiledUp(context.channel()))) {
             closed = true;
             Unheard.begin(context.pipeline(), 0);
             var unused = context.close();
@@ -30,6 +30,11 @@ public final class PipeliningLimit extends ChannelInboundHandlerAdapter {
         } else {
             context.fireChannelRead(message);
         }
+    }
+
+    /** A closed channel is not writable either, but the request that its client left behind is still served. */
+    private static boolean isPiledUp(Channel connection) {
+        return connection.isActive() && !connection.isWritable();
     }
 
     @Override

@@ -4,11 +4,13 @@ import static dev.skein.server.gateway.transport.SlicedReads.HTTP_STEP_BYTES_MAX
 import static dev.skein.server.gateway.transport.SlicedReads.LAST_BYTES_MAX;
 import static dev.skein.server.gateway.transport.SlicedReads.OPENING_BYTES;
 import static dev.skein.server.gateway.transport.SlicedReads.STEP_BYTES_MAX;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.server.access.Caller;
+import dev.skein.server.gateway.http.PipeliningLimit;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.runtime.loop.ConnectionSlices;
@@ -18,8 +20,12 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +136,20 @@ class SlicedReadsTest implements SlicedReads.Session {
     }
 
     @Test
+    void aRequestThatWaitedIsDecodedAfterItsClientHasClosed() {
+        socket.pipeline().addLast(new HttpServerCodec(), new PipeliningLimit());
+        String blankLines = "\r\n".repeat(HTTP_STEP_BYTES_MAX / 2);
+        String request =
+                "POST /a HTTP/1.1\r\nContent-Length: " + OPENING_BYTES + "\r\n\r\n" + "x".repeat(OPENING_BYTES);
+        socket.writeInbound(Unpooled.copiedBuffer(request + blankLines + "GET /b HTTP/1.1\r\n\r\n", US_ASCII));
+        assertEquals(List.of("/a"), requests());
+
+        socket.close();
+
+        assertEquals(List.of("/a", "/b"), requests());
+    }
+
+    @Test
     void withoutAKeyTheRestOfAClosedSocketIsReleased() {
         ByteBuf bytes = receive(2 * EdgeLimits.BACKLOG_BYTES_MAX);
 
@@ -202,6 +222,12 @@ class SlicedReadsTest implements SlicedReads.Session {
 
         assertEquals(1, socket.inboundMessages().size());
         assertEquals(0, backlog);
+    }
+
+    private List<String> requests() {
+        return socket.inboundMessages().stream()
+                .flatMap(each -> each instanceof HttpRequest head ? Stream.of(head.uri()) : Stream.empty())
+                .toList();
     }
 
     private ByteBuf receive(int bytes) {
