@@ -1,6 +1,6 @@
 import { backoffMs, Semaphore, Timer } from './async.js';
 import type { Connection } from './connection.js';
-import { type SkeinError, toError } from './errors.js';
+import { ErrorCode, type SkeinError, toError } from './errors.js';
 import { toRoomPage, type WireRoomPage } from './room-pages.js';
 import { type KnownRooms, RoomTable } from './room-table.js';
 import type { Rooms } from './rooms.js';
@@ -113,7 +113,7 @@ export class RoomWatch {
       return;
     }
     if (push.error) {
-      this.#failed(toError(push.error));
+      this.#endedByGateway(toError(push.error));
       return;
     }
     const page = toRoomPage(push);
@@ -148,6 +148,18 @@ export class RoomWatch {
       this.#restartLater();
     }
     this.refresh();
+  }
+
+  /**
+   * A pushed `tooManyRequests` is no rate limit, which would refuse the command. The user has too many watches, or the
+   * node lacks memory for this one. Either can last indefinitely, so the application must be told.
+   */
+  #endedByGateway(error: SkeinError): void {
+    if (error.code === ErrorCode.tooManyRequests) {
+      this.end(error);
+    } else {
+      this.#failed(error);
+    }
   }
 
   #failed(error: SkeinError): void {

@@ -80,3 +80,23 @@ test('a temporary error restarts the watch, and any other ends the list', async 
   await turn(t.mock.timers.runAll());
   assert.deepEqual(commands.map(({ stop }) => stop), [false, false, true]);
 });
+
+test('a watch beyond the limit ends its list, but a rate limit only delays it', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const [sdk, commands, errors] = [new EventEmitter(), [], []];
+  const watch = new RoomWatch('chat', undefined);
+  const rateLimit = Object.assign(new Error('too many reads'), { code: 111, retry_after_ms: 10 });
+  watch.attach({ sdk, call: async (_, request) => commands.push(request) === 1 && Promise.reject(rateLimit) });
+  const list = new RoomList(undefined, watch, { onError: ({ message }) => errors.push(message) });
+  await turn();
+  await turn(t.mock.timers.runAll());
+  assert.deepEqual([commands.length, errors], [2, []]);
+
+  const error = { code: 111, message: 'too many watches', temporary: true };
+  sdk.emit('message', { data: { skein_rooms: 'chat', id: commands.at(-1).id, error } });
+
+  assert.deepEqual(errors, [error.message]);
+  await assert.rejects(list.ready, error);
+  await turn(t.mock.timers.runAll());
+  assert.deepEqual(commands.map(({ stop }) => stop), [false, false, true]);
+});

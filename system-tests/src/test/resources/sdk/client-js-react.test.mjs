@@ -116,3 +116,21 @@ test('StrictMode keeps the stored outbox, and another user gets another client',
   await shows(`connected; ; ${ErrorCode.notParticipant}`);
   assert.equal(sent(link, '"connect"'), 2);
 });
+
+test('the 33rd watch of a user at one gateway is an error, also in the hook', async (t) => {
+  const [link, { main, shows }] = [await openLink(t), openPage(t)];
+  const device = () => inTeams(t, 'ned', link.options);
+  await Promise.all(Array.from({ length: 32 }, () => device().watchRooms('teams').ready));
+  const message = "watches of this user's list: 33 (expected: at most 32 on a node)";
+  function Sidebar({ client }) {
+    const { loading, error } = useRoomList(client, 'teams');
+    return `loading: ${loading}; ${error?.message}`;
+  }
+  const root = createRoot(main);
+  t.after(() => root.unmount());
+
+  root.render(createElement(StrictMode, null, createElement(Sidebar, { client: device() })));
+
+  await shows(`loading: false; ${message}`);
+  await assert.rejects(device().watchRooms('teams').ready, { code: ErrorCode.tooManyRequests, message });
+});
