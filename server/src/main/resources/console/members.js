@@ -2,13 +2,13 @@
 
 import { call, explain } from './api.js';
 import { byId, count, el } from './dom.js';
-import { showText, untrusted } from './text.js';
+import { showText, untrusted, userName } from './text.js';
 
 const shown = ({ text, hex, truncated }) => `${text ?? hex}${truncated ? '…' : ''}`;
 
 function memberRow({ user, client, info, data }) {
-  return el('tr', {}, ...[user || '–', client, [info, data].map(shown).join(' ').trim()]
-    .map((text) => el('td', { class: 'wraps' }, untrusted(text))));
+  return el('tr', {}, ...[userName(user || '–'), untrusted(client), untrusted([info, data].map(shown).join(' ').trim())]
+    .map((text) => el('td', { class: 'wraps' }, text)));
 }
 
 export class MemberList {

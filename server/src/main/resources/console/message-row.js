@@ -1,7 +1,7 @@
 // One row of the message browser: a message, a gap, or a message with its changes applied.
 
 import { button, bytes, count, duration, el, utc } from './dom.js';
-import { hexDump, untrusted } from './text.js';
+import { hexDump, textNodes, untrusted, userName } from './text.js';
 
 const AUTHOR_HEADER = 'skein-edge-info';
 
@@ -24,7 +24,7 @@ function time(millis) {
 }
 
 function field(name, value) {
-  return [el('dt', {}, untrusted(name)), el('dd', {}, untrusted(value))];
+  return [el('dt', {}, untrusted(name)), el('dd', {}, ...textNodes(value))];
 }
 
 function shown({ text, hex, truncated }) {
@@ -34,22 +34,22 @@ function shown({ text, hex, truncated }) {
 function roomChange({ action, user, role, muteMs, open, hideHistory, description }) {
   return [
     action.replace('_', ' '),
-    user,
+    user && userName(user),
     role && `as ${role}`,
     action === 'mute' && (muteMs ? `for ${duration(muteMs)}` : 'off'),
     ...Object.entries({ open, 'hide history': hideHistory, description })
       .map(([name, value]) => value !== null && `· ${name}: ${value}`),
-  ].filter(Boolean).join(' ');
+  ].filter(Boolean).flatMap((part) => [' ', part]).slice(1);
 }
 
 function fields({ id, key, ttlMs, author, change, headers, editedMs, editor, appends, reactions }) {
   return el('dl', {}, ...[
     change && field(change.kind, change.room ? roomChange(change.room) : `${change.target} ${change.reaction}`.trim()),
     editedMs && field('edited', utc(editedMs)),
-    editor && field('editor', editor),
+    editor && field('editor', userName(editor)),
     appends && field('appended', count(appends, 'part')),
     reactions?.length && field('reactions', reactions.map((each) => `${each.reaction} ${each.count}`).join(', ')),
-    author && field('user', author.user || '(guest)'),
+    author && field('user', userName(author.user || '(guest)')),
     author?.client && field('client', author.client),
     author?.info.bytes && field('info', shown(author.info)),
     key && field('key', key),

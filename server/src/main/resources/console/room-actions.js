@@ -3,7 +3,7 @@
 import { explain, Sender } from './api.js';
 import { confirmAction } from './confirm.js';
 import { button, byId, el } from './dom.js';
-import { showText } from './text.js';
+import { showText, userName } from './text.js';
 
 const ROLES = ['member', 'moderator', 'owner'];
 
@@ -54,7 +54,7 @@ export class RoomActions {
 
   confirm(action, user) {
     const [verb, consequence] = CONFIRMED[action];
-    confirmAction(verb, `${verb} this user?`, `${user} ${consequence} ${this.channel}.`,
+    confirmAction(verb, `${verb} this user?`, [userName(user), ` ${consequence} ${this.channel}.`],
       () => this.send({ action, user }));
   }
 
@@ -65,7 +65,7 @@ export class RoomActions {
   async send(change) {
     const { serial, duplicate } = await this.sender.send({ channel: this.channel, ...change });
     const outcome = duplicate ? 'no change' : `stored as #${serial}`;
-    this.report(`${change.action.replace('_', ' ')} ${change.user}: ${outcome}.`, 'quiet');
+    this.report([`${change.action.replace('_', ' ')} `, userName(change.user), `: ${outcome}.`], 'quiet');
     this.changed();
   }
 

@@ -3,7 +3,7 @@
 import { call, explain } from './api.js';
 import { byId, count, el, utc } from './dom.js';
 import { RoomActions } from './room-actions.js';
-import { showText, untrusted } from './text.js';
+import { showText, userName } from './text.js';
 
 function summary({ direct, open, hideHistory, participants }) {
   const kind = direct ? 'direct conversation' : `${open ? 'open' : 'private'} room`;
@@ -77,7 +77,7 @@ export class RoomPanel {
     const { user, role, joinedSerial, read, mutedUntilMs } = participant;
     const state = `${role || 'banned'}${mutedUntilMs ? `, muted until ${utc(mutedUntilMs)}` : ''}`;
     return el('tr', { 'data-user': user },
-      el('td', { class: 'wraps' }, untrusted(user)),
+      el('td', { class: 'wraps' }, userName(user)),
       el('td', { class: 'wraps', 'data-column': 'role' }, state),
       ...[role && joinedSerial, read].map((serial) => el('td', { class: 'number' }, serial ? `#${serial}` : '–')),
       el('td', {}, el('span', { class: 'tools' }, ...this.actions.controls(participant))));

@@ -8,6 +8,9 @@ const HIDDEN = new RegExp(
   '((?:(?![\\t\\n]|(?<=[\\p{Extended_Pictographic}\\p{Emoji_Modifier}\\uFE0F])\\u200D\\p{Extended_Pictographic})'
   + '[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}])+)', 'u');
 
+// A name is split into its leading white space, its middle, and its trailing white space.
+const EDGES = /^(\s*)(.*?)(\s*)$/su;
+
 const HEX_BYTES_PER_LINE = 16;
 
 function codePoints(characters) {
@@ -15,13 +18,31 @@ function codePoints(characters) {
     .map((character) => `U+${character.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}`).join(' ');
 }
 
+function escaped(characters) {
+  return el('span', { class: 'escape' }, codePoints(characters));
+}
+
 // An element whose direction does not affect the text around it.
 export function untrusted(text) {
   const node = el('bdi', { dir: 'ltr' });
   text.split(HIDDEN).forEach((part, index) => {
-    node.append(index % 2 ? el('span', { class: 'escape' }, codePoints(part)) : part);
+    node.append(index % 2 ? escaped(part) : part);
   });
   return node;
+}
+
+// The same for a user's name. White space at its ends is replaced too, because " ann" and "ann" are different users.
+export function userName(name) {
+  const [, leading, middle, trailing] = EDGES.exec(name);
+  const node = untrusted(middle);
+  node.prepend(leading && escaped(leading));
+  node.append(trailing && escaped(trailing));
+  return node;
+}
+
+// The nodes for a text, for the result of `userName`, or for an array of both. Empty parts are left out.
+export function textNodes(parts) {
+  return [parts].flat().filter(Boolean).map((part) => (part instanceof Node ? part : untrusted(part)));
 }
 
 // Lines of an offset, 16 bytes in hexadecimal, and those of them that are printable ASCII.
@@ -39,5 +60,5 @@ export function hexDump(hex) {
 
 // Error messages quote names and values, so they are untrusted too.
 export function showText(node, text) {
-  node.replaceChildren(...(text ? [untrusted(text)] : []));
+  node.replaceChildren(...textNodes(text));
 }

@@ -414,6 +414,38 @@ class ConsoleBrowsingSystemTest {
 
     @Test
     void anOperatorManagesARoomAndReadsItsFoldedHistory() {
+        withTeams(() -> {
+            fillRoom("teams:design");
+            manageRoom(open("/channels#channel=teams:design", 1280, "light"));
+        });
+    }
+
+    @Test
+    void spacesAroundAUsersNameAreMarked() {
+        withTeams(() -> {
+            Rooms rooms = client.rooms().forUser(" ann");
+            rooms.change("teams:names", RoomChange.create()).join();
+            Stream.of("ann", "ann lee", "ann\u00A0 ").forEach(user -> rooms.change("teams:names", RoomChange.add(user))
+                    .join());
+            Page page = open("/channels#channel=teams:names", 1280, "light")
+                    .await(text("[data-serial='4'] dd", "add annU+00A0 U+0020"))
+                    .await(text("[data-serial='4'] dd .escape", "U+00A0 U+0020"))
+                    .await(text("[data-serial='4'] dd:nth-of-type(2)", "U+0020ann"));
+
+            page.click("#room summary")
+                    .await("[...document.querySelectorAll('#participant-rows td:first-child')]"
+                            + ".map((cell) => cell.textContent).join() === 'U+0020ann,ann,ann lee,annU+00A0 U+0020'");
+            page.tabTo("[data-user=' ann'] [data-action=remove]")
+                    .press("Enter")
+                    .await(text("#confirm-text", "U+0020ann can no longer read or write teams:names."));
+            page.tabTo("#confirm-ok")
+                    .press("Enter")
+                    .await(text("#room-result", "remove U+0020ann: stored as #5."))
+                    .assertNoProblems();
+        });
+    }
+
+    private static void withTeams(Runnable test) {
         var created = client.admin()
                 .createNamespace(NamespaceSpec.builder("teams")
                         .shards(1)
@@ -422,8 +454,7 @@ class ConsoleBrowsingSystemTest {
                         .build())
                 .join();
         try {
-            fillRoom("teams:design");
-            manageRoom(open("/channels#channel=teams:design", 1280, "light"));
+            test.run();
         } finally {
             client.admin().deleteNamespace("teams", created.epoch()).join();
         }
