@@ -7,12 +7,19 @@ import { showText } from './text.js';
 
 // The least time between two reads that a busy channel causes.
 const REFRESH_MS = 1_000;
+// A backend's deletion and an expiry add no serial, so the live tail does not report them. They need polling.
+const POLL_MS = 3_000;
+
+function read(channel, before) {
+  return call('folded', { channel, before }).catch((failure) => ({ rows: [], problem: explain(failure) }));
+}
 
 export class FoldedHistory {
   constructor() {
     this.version = 0;
     byId('folded-older').onclick = () => this.show([...this.pages, this.older]);
     byId('folded-newer').onclick = () => this.show(this.pages.slice(0, -1));
+    setInterval(() => this.poll(), POLL_MS);
   }
 
   // With null, it is hidden.
@@ -40,9 +47,22 @@ export class FoldedHistory {
   async show(pages) {
     const version = ++this.version;
     this.pages = pages;
+    this.idle = false;
     if (this.channel) {
-      const page = await call('folded', { channel: this.channel, before: pages.at(-1) })
-        .catch((failure) => ({ rows: [], problem: explain(failure) }));
+      const page = await read(this.channel, pages.at(-1));
+      if (version === this.version) {
+        this.end = page.rows.length ? page.rows[0].serial + 1 : pages.at(-1);
+        this.render(page);
+      }
+    }
+  }
+
+  // Reads the page again up to its newest message, so that no new ones appear while the live tail is paused.
+  async poll() {
+    if (this.idle && !document.hidden) {
+      const { version } = this;
+      this.idle = false;
+      const page = await read(this.channel, this.end);
       if (version === this.version) {
         this.render(page);
       }
@@ -50,6 +70,7 @@ export class FoldedHistory {
   }
 
   render({ rows, before, problem }) {
+    this.idle = true;
     this.older = before;
     showText(byId('folded-problem'), problem);
     byId('folded-older').disabled = !before;

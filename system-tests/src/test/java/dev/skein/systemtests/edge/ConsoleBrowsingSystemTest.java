@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.skein.client.Change;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Credential;
+import dev.skein.client.Deletion;
 import dev.skein.client.DeliveryHandler;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Payload;
@@ -16,6 +17,7 @@ import dev.skein.client.RoomChange;
 import dev.skein.client.Rooms;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
+import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RoomOptions;
@@ -445,6 +447,27 @@ class ConsoleBrowsingSystemTest {
         });
     }
 
+    @Test
+    void foldedHistoryFollowsDeletionsAndExpiry() {
+        withTeams(() -> {
+            String room = "teams:removals";
+            client.rooms().change(room, RoomChange.create()).join();
+            publish(room, 3);
+            Page page = open("/channels#channel=" + room, 1280, "light").await(folded("4,3,2"));
+            page.await(text("#tail-state", "live")).tabTo("#tail").press("Enter");
+            page.await(text("#tail-state", "paused"));
+
+            client.deletions().delete(Deletion.of(room, 3, 3)).join();
+            page.await(folded("4,2"));
+            Retention expired = Retention.unlimited().withAge(Duration.ofSeconds(1));
+            client.admin()
+                    .alterNamespace(NamespaceChange.of("teams").withRetention(expired))
+                    .join();
+
+            page.await(text("#folded-rows", "No messages.")).assertNoProblems();
+        });
+    }
+
     private static void withTeams(Runnable test) {
         var created = client.admin()
                 .createNamespace(NamespaceSpec.builder("teams")
@@ -566,6 +589,11 @@ class ConsoleBrowsingSystemTest {
 
     private static String serials(String newestFirst) {
         return "[...document.querySelectorAll('[data-serial]')].map(row => row.dataset.serial).join() === '"
+                + newestFirst + "'";
+    }
+
+    private static String folded(String newestFirst) {
+        return "[...document.querySelectorAll('[data-folded]')].map(row => row.dataset.folded).join() === '"
                 + newestFirst + "'";
     }
 
