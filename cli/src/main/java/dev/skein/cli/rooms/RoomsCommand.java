@@ -6,12 +6,14 @@ import dev.skein.client.ListedRoom;
 import dev.skein.client.Participant;
 import dev.skein.client.ParticipantPage;
 import dev.skein.client.ParticipantQuery;
+import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
 import dev.skein.client.RoomPage;
 import dev.skein.client.RoomQuery;
 import dev.skein.client.RoomRole;
 import dev.skein.client.Rooms;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.text.Durations;
@@ -94,6 +96,11 @@ public final class RoomsCommand implements Runnable {
                 partial |= page.partial();
                 next = page.next();
             }
+        } catch (SkeinException refused) {
+            // Only the node knows whether the credential is a user's.
+            boolean lacksUser = (user == null || user.isEmpty()) && refused.reason() == Reason.INVALID_ARGUMENT;
+            Checks.check(!lacksUser, "USER", "none given", "a user's name after NAMESPACE, or a user's --token");
+            throw refused;
         }
         RoomFormat.printRooms(cluster.output(), all);
         if (partial) {

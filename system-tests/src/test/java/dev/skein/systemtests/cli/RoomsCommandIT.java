@@ -174,6 +174,15 @@ class RoomsCommandIT {
         assertHas(skein(1, "rooms describe chat:missing"), "ROOM_CONFLICT");
     }
 
+    @Test
+    void aListWithoutAUserSaysWhatIsMissing() {
+        assertEquals(
+                "skein: USER: none given (expected: a user's name after NAMESPACE, or a user's --token)\n",
+                skein(2, "rooms list chat"));
+        String token = run(0, "token create --user kim --config " + config).strip();
+        assertHas(run(1, "rooms list default --endpoints " + endpoint + " --token " + token), "PERMISSION_DENIED");
+    }
+
     /** Ignores the padding of columns. */
     private static void assertHas(String printed, String... parts) {
         Stream.of(parts)
