@@ -3,6 +3,7 @@ package dev.skein.compatibility.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.cli.SkeinCli;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
 import java.io.IOException;
@@ -25,6 +26,10 @@ final class JsonFields {
         json.groups();
         json.administration();
         json.backupAndDeletion();
+        // The probe also runs on releases that have no rooms.
+        if (SkeinCli.commandLine().getSubcommands().containsKey("rooms")) {
+            json.rooms();
+        }
         json.topology();
         json.drain();
         return json.fields;
@@ -88,6 +93,22 @@ final class JsonFields {
         run("namespaces delete", "--dry-run", "copy");
         run("namespaces delete", "--yes", "copy");
         run("audit");
+    }
+
+    private void rooms() throws IOException {
+        run("namespaces create", "--shards=1", "--preset=chat", "--participants", "teams");
+        run("rooms create", "--as=ann", "--description={}", "teams:a");
+        run("rooms update", "--open=true", "--hide-history=false", "teams:a");
+        run("rooms add", "teams:a", "bob");
+        run("rooms set-role", "teams:a", "bob", "moderator");
+        run("rooms mute", "teams:a", "bob", "1h");
+        run("publish", "teams:a", "42");
+        run("rooms describe", "--as=bob", "teams:a");
+        run("rooms participants", "teams:a");
+        run("rooms list", "teams", "bob");
+        run("rooms remove", "teams:a", "bob");
+        run("rooms ban", "teams:a", "bob");
+        run("rooms unban", "teams:a", "bob");
     }
 
     private void topology() throws IOException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.skein.cli.SkeinCli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,20 @@ class ReleasedApiIT {
         return Stream.concat(
                 lists.entrySet().stream()
                         .map(list -> dynamicTest(list.getKey(), () -> check(list.getKey(), list.getValue()))),
-                Stream.of(dynamicTest("metrics.md", () -> checkReference(lists.get("metrics.txt")))));
+                Stream.of(
+                        dynamicTest("metrics.md", () -> checkReference(lists.get("metrics.txt"))),
+                        dynamicTest("skein rooms", () -> checkRoomsAreProbed(lists.get("json-fields.txt")))));
+    }
+
+    /** The probe has the output of every subcommand, so the next baseline records it. */
+    private static void checkRoomsAreProbed(Set<String> fields) {
+        assertEquals(
+                List.of(),
+                SkeinCli.commandLine().getSubcommands().get("rooms").getSubcommands().keySet().stream()
+                        .filter(name ->
+                                fields.stream().noneMatch(field -> field.startsWith("skein rooms " + name + ": ")))
+                        .toList(),
+                "subcommands of skein rooms that JsonFields does not run");
     }
 
     /** The reference has every metric that the cluster exports, with its labels and with the samples of its type. */
