@@ -109,6 +109,32 @@ class ModelIT {
         assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
     }
 
+    @Test
+    @Tag("slow")
+    void seenByAndWhoReactedFollowTheRoom(@TempDir Path directory) throws IOException {
+        String room = "red:room.1";
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true, true),
+                byAnn(room, RoomChange.create()),
+                byAnn(room, RoomChange.add("bob")),
+                new Operation.Publish(Site.US, room, 2, "", 0, false),
+                change(room, 1, Change.Kind.READ, "ann"),
+                change(room, 0, Change.Kind.READ, "bob"),
+                change(room, 0, Change.Kind.REACT, "ann"),
+                change(room, 0, Change.Kind.REACT, "bob"),
+                change(room, 0, Change.Kind.UNREACT, "ann"),
+                change(room, 0, Change.Kind.REACT, "ann"),
+                byAnn(room, RoomChange.update().withHideHistory(true)),
+                byAnn(room, RoomChange.add("cy")),
+                byAnn(room, RoomChange.remove("bob")),
+                new Operation.Delete(Site.US, room, 0, 0, false));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
+    }
+
+    private static Operation change(String room, int ago, Change.Kind kind, String user) {
+        return new Operation.ChangeMessage(Site.US, room, ago, kind, user, false, true);
+    }
+
     private static Operation byAnn(String room, RoomChange change) {
         return new Operation.ChangeRoom(Site.GATEWAY, room, "ann", true, change);
     }

@@ -12,6 +12,8 @@ import dev.skein.client.Message;
 import dev.skein.client.PatternListener;
 import dev.skein.client.PatternSubscription;
 import dev.skein.client.Position;
+import dev.skein.client.ReactionPage;
+import dev.skein.client.ReactionQuery;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
@@ -78,6 +80,18 @@ final class GrpcReads {
                 node.client().subscribePattern(prefix + "*", SubscribeOptions.fromEarliest(), listener)) {
             return await(result);
         }
+    }
+
+    /** Only two users react, so a page has one. */
+    static List<String> whoReacted(SkeinClient client, String channel, long target) {
+        List<String> users = new ArrayList<>();
+        ReactionQuery first = ReactionQuery.of(channel, target, Fold.REACTION).withLimit(1);
+        for (var next = Optional.of(first); next.isPresent(); ) {
+            ReactionPage page = await(client.rooms().reactions(next.get()));
+            users.addAll(page.users());
+            next = page.next();
+        }
+        return users;
     }
 
     static List<Fold.Line> folded(SkeinClient client, String channel, String user) {

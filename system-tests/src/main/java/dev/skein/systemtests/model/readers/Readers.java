@@ -59,6 +59,7 @@ public final class Readers implements AutoCloseable {
         List<String> channels = model.channels(prefix);
         List<String> changing = channels.stream().filter(model::hasChanges).toList();
         atEachNode(changing, this::checkFolded);
+        atEachNode(changing, this::checkReactions);
         // The changes of a trimmed message follow it with the leader's next cleanup.
         changing.forEach(this::awaitRemovals);
         atEachNode(channels, this::checkChannel);
@@ -146,6 +147,16 @@ public final class Readers implements AutoCloseable {
             Unread unread = retry(() -> await(node.client().unread(user, List.of(channel))))
                     .get(0);
             expectEqual("marker and unread count" + where, List.of(unread.read(), (long) unread.count()), expected);
+        }
+    }
+
+    private void checkReactions(Node node, String channel) {
+        Fold fold = new Fold(model.channel(channel), "");
+        for (long target : fold.reactionTargets()) {
+            compare(
+                    "who reacted to " + channel + "/" + target + " at " + node.site(),
+                    () -> GrpcReads.whoReacted(node.client(), channel, target),
+                    fold.whoReacted(target));
         }
     }
 

@@ -20,6 +20,7 @@ import dev.skein.client.RoomRole;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.systemtests.model.nodes.Node;
+import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Model;
 import dev.skein.systemtests.model.reference.RoomModel;
 import dev.skein.systemtests.model.reference.RoomView;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
 
 /** Compares what one user reads of rooms at one node with the model. The first result must be right. */
 record UserReads(Model model, Node node, SkeinClient client, String user) {
@@ -56,6 +58,8 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
                 "subscription" + of,
                 () -> Seen.withoutLingering(GrpcReads.subscription(client, channel, start), model),
                 visible);
+        checkSeenBy(channel, view);
+        checkReactions(channel, view);
         RoomModel room = view.channel().room();
         if (room.role(user).compareTo(RoomRole.MODERATOR) >= 0) {
             compare(
@@ -64,6 +68,27 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
                             .map(RoomView.Person::user)
                             .toList(),
                     Optional.of(room.banned()));
+        }
+    }
+
+    /** Asks at each marker and just after it, which is where the result changes. */
+    private void checkSeenBy(String channel, RoomView view) {
+        view.participants().stream()
+                .flatMapToLong(each -> LongStream.of(each.read(), each.read() + 1))
+                .filter(serial -> serial > 0)
+                .distinct()
+                .forEach(serial -> compare(
+                        "who has seen " + channel + "/" + serial,
+                        () -> people(ParticipantQuery.seenBy(channel, serial)),
+                        Optional.of(view.seenBy(serial)).filter(seen -> view.takesPart())));
+    }
+
+    private void checkReactions(String channel, RoomView view) {
+        for (long target : new Fold(view.channel(), user).reactionTargets()) {
+            compare(
+                    "who reacted to " + channel + "/" + target,
+                    () -> GrpcReads.whoReacted(client, channel, target),
+                    Optional.of(view.whoReacted(target)).filter(users -> view.takesPart()));
         }
     }
 

@@ -1,11 +1,10 @@
 package dev.skein.systemtests.model.reference;
 
 import dev.skein.client.Change;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** What one user sees of a channel's readable messages once their changes are applied. There is one reaction. */
 public record Fold(ChannelModel channel, String user) {
@@ -43,11 +42,33 @@ public record Fold(ChannelModel channel, String user) {
                 .count();
     }
 
+    /** The messages that have ever had a reaction, including those that are gone. */
+    public List<Long> reactionTargets() {
+        return channel.assigned().values().stream()
+                .filter(item -> item.is(Change.Kind.REACT))
+                .map(Item::target)
+                .distinct()
+                .toList();
+    }
+
+    /** The users whose reaction to a message holds, oldest first. */
+    public List<String> whoReacted(long serial) {
+        List<String> users = new ArrayList<>();
+        for (Item item : channel.readable().values()) {
+            if (item.target() == serial && item.is(Change.Kind.REACT, Change.Kind.UNREACT)) {
+                users.remove(item.user());
+                if (item.is(Change.Kind.REACT)) {
+                    users.add(item.user());
+                }
+            }
+        }
+        return users;
+    }
+
     private Line line(long serial, Item original) {
         String text = original.payload();
         long version = serial;
         Optional<String> editor = Optional.empty();
-        Set<String> reacted = new HashSet<>();
         for (Map.Entry<Long, Item> each : channel.readable().entrySet()) {
             Item item = each.getValue();
             if (item.target() != serial) {
@@ -57,12 +78,9 @@ public record Fold(ChannelModel channel, String user) {
                 text = (item.is(Change.Kind.APPEND) ? text : "") + item.payload();
                 version = each.getKey();
                 editor = item.is(Change.Kind.EDIT) ? Optional.of(item.user()) : editor;
-            } else if (item.is(Change.Kind.REACT)) {
-                reacted.add(item.user());
-            } else if (item.is(Change.Kind.UNREACT)) {
-                reacted.remove(item.user());
             }
         }
+        List<String> reacted = whoReacted(serial);
         return new Line(serial, version, text, reacted.size(), reacted.contains(user), original.user(), editor);
     }
 }

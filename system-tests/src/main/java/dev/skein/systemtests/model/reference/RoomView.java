@@ -42,6 +42,16 @@ public record RoomView(ChannelModel channel, String user) {
         return all;
     }
 
+    /** The participants whose read marker has reached a serial. */
+    public List<Person> seenBy(long serial) {
+        return participants().stream().filter(each -> each.read >= serial).toList();
+    }
+
+    /** A hidden message shows no reactions. */
+    public List<String> whoReacted(long serial) {
+        return room().shows(user, serial) ? new Fold(channel, user).whoReacted(serial) : List.of();
+    }
+
     /** Empty if the user may not know of the room. */
     public Optional<Described> described() {
         return room().settings()
