@@ -71,6 +71,9 @@ final class Generator {
             offer(50, this::changeRoom);
             offer(10, () -> new Operation.Say(site(), room(), pick(RoomModel.USERS)));
         }
+        if (participants && compacts) {
+            offer(6, () -> new Operation.Compact(site(), namespace()));
+        }
     }
 
     /** About so many steps, and then those that consume every group and search the disks. */
@@ -91,6 +94,9 @@ final class Generator {
         }
         sequence.add(new Operation.Consume(site(), "first", false));
         sequence.add(new Operation.Consume(site(), "second", false));
+        if (participants && compacts) {
+            sequence.add(new Operation.Compact(site(), NAMESPACES.get(0)));
+        }
         sequence.add(new Operation.Erase());
         return List.copyOf(sequence);
     }

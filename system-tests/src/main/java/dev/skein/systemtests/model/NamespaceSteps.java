@@ -35,9 +35,6 @@ import java.util.List;
 /** Creates, alters, erases, backs up and restores namespaces. */
 final class NamespaceSteps {
 
-    /** Markers are replaced at once. When other changes go depends on the groups' progress in the whole shard. */
-    private static final Duration NOT_WITHIN_A_TRIAL = Duration.ofDays(365);
-
     private final Nodes nodes;
     private final Model model;
     private final Readers readers;
@@ -62,7 +59,7 @@ final class NamespaceSteps {
         RoomOptions rooms = step.participants() ? RoomOptions.none().withParticipants(true) : RoomOptions.none();
         NamespaceSpec spec = NamespaceSpec.builder(step.namespace())
                 .changes(step.changes())
-                .rooms(step.compacts() ? rooms.withCompactAfter(NOT_WITHIN_A_TRIAL) : rooms)
+                .rooms(step.compacts() ? rooms.withCompactAfter(CompactionSteps.NOT_WITHIN_A_TRIAL) : rooms)
                 .build()
                 .withShards(step.shards())
                 .withHomeRegion(Site.HOME)

@@ -130,6 +130,14 @@ sealed interface Operation {
         }
     }
 
+    /** Consumes a namespace's groups, and lets an hour pass in which all of its obsolete changes are compacted. */
+    record Compact(Site via, String namespace) implements Operation {
+        @Override
+        public void apply(Trial trial) {
+            trial.compaction.compact(this);
+        }
+    }
+
     /** Waits for erasure, and searches the disks. */
     record Erase() implements Passive {
         @Override

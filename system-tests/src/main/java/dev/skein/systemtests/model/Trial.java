@@ -24,6 +24,7 @@ final class Trial {
     final RoomSteps rooms;
     final NamespaceSteps namespaces;
     final GroupSteps groups;
+    final CompactionSteps compaction;
     final AccessSteps access;
     final TopologySteps topology;
 
@@ -50,6 +51,7 @@ final class Trial {
         this.rooms = new RoomSteps(nodes, model, messages);
         changes = new ChangeSteps(nodes, model, messages, this.rooms);
         groups = new GroupSteps(nodes, model, receiver);
+        compaction = new CompactionSteps(nodes, model, messages, groups);
         access = new AccessSteps(nodes);
         topology = new TopologySteps(nodes, model, messages, subscribers);
     }

@@ -24,6 +24,7 @@ class ModelIT {
     private static final Seed LONG = new Seed(31_608, 40);
     private static final Seed CHANGES = new Seed(41, 40);
     private static final Seed PARTICIPANTS = new Seed(8, 20);
+    private static final Seed COMPACTION = new Seed(11, 20);
     private static final Seed SHORT = new Seed(553, 14);
 
     record Seed(long number, int steps) {
@@ -33,7 +34,7 @@ class ModelIT {
     }
 
     static List<Seed> seeds() {
-        return List.of(LONG, CHANGES, PARTICIPANTS, SHORT);
+        return List.of(LONG, CHANGES, PARTICIPANTS, COMPACTION, SHORT);
     }
 
     @Test
@@ -52,6 +53,12 @@ class ModelIT {
     @Tag("slow")
     void everyUserAgreesWithTheModelWhenParticipantsChange(@TempDir Path directory) throws IOException {
         run(PARTICIPANTS, directory, Optional.empty());
+    }
+
+    @Test
+    @Tag("slow")
+    void everyUserAgreesWithTheModelWhenRoomChangesAreCompacted(@TempDir Path directory) throws IOException {
+        run(COMPACTION, directory, Optional.empty());
     }
 
     @Test
@@ -128,6 +135,30 @@ class ModelIT {
                 byAnn(room, RoomChange.add("cy")),
                 byAnn(room, RoomChange.remove("bob")),
                 new Operation.Delete(Site.US, room, 0, 0, false));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRoomOutlivesTheCompactionOfItsChanges(@TempDir Path directory) throws IOException {
+        String room = "red:room.1";
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true, true),
+                new Operation.CreateGroup("first", "red", "", GroupModel.Kind.WEBHOOK, false),
+                byAnn(room, RoomChange.create().withHideHistory(true)),
+                new Operation.Publish(Site.US, room, 2, "", 0, false),
+                byAnn(room, RoomChange.add("bob")),
+                change(room, 0, Change.Kind.DELETE, "ann"),
+                change(room, 0, Change.Kind.REACT, "ann"),
+                change(room, 0, Change.Kind.UNREACT, "ann"),
+                change(room, 0, Change.Kind.REACT, "ann"),
+                new Operation.Backup(Site.US),
+                new Operation.Compact(Site.US, "red"),
+                byAnn(room, RoomChange.ban("cy")),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "blue", 2, 0, false),
+                new Operation.Compact(Site.US, "blue"),
+                new Operation.Restart(Site.STORAGE, true));
         assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
     }
 

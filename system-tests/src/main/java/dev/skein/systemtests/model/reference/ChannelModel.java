@@ -89,6 +89,20 @@ public final class ChannelModel {
         withdrawn.addAll(removeOrphans());
     }
 
+    /** Removes deletions, room changes, and withdrawals with their users' earlier reactions. No state changes. */
+    void compact() {
+        new TreeMap<>(readable).forEach((serial, item) -> {
+            if (item.is(Change.Kind.UNREACT)) {
+                readable.headMap(serial, true)
+                        .values()
+                        .removeIf(earlier -> earlier.is(Change.Kind.REACT, Change.Kind.UNREACT)
+                                && earlier.target() == item.target()
+                                && earlier.user().equals(item.user()));
+            }
+        });
+        readable.values().removeIf(item -> item.is(Change.Kind.DELETE, Change.Kind.ROOM));
+    }
+
     void enforce(Policy policy, int hour) {
         room.enforce(hour);
         readable.values().removeIf(item -> item.expiryHour() <= hour);

@@ -44,6 +44,15 @@ public final class NamespaceModel {
         compacts = on;
     }
 
+    public boolean compacts() {
+        return compacts;
+    }
+
+    /** Removes every change that compaction can remove. All groups must be done with them. */
+    public void compact() {
+        channels.values().forEach(ChannelModel::compact);
+    }
+
     /** Makes its channels rooms with participants, and adds that of a direct conversation. */
     public void addParticipants() {
         participants = true;
