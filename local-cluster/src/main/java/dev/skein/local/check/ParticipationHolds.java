@@ -50,8 +50,22 @@ public final class ParticipationHolds {
     /** A room's entries, from serial 1 and without a gap. */
     public record RoomLog(boolean hidesHistory, List<LogEntry> entries) {}
 
-    /** One connection of a user. */
-    public record Origin(String user, String port) {}
+    /**
+     * One connection of a user.
+     *
+     * @param ways those in which it must be served, and refused. Whatever else it is sent is checked too
+     */
+    public record Origin(String user, String port, Set<Way> ways) {
+
+        public Origin(String user, String port) {
+            this(user, port, Set.of(Way.values()));
+        }
+
+        @Override
+        public String toString() {
+            return user + " at " + port;
+        }
+    }
 
     /** @param typist empty unless the way is {@link Way#TYPING} */
     public record Observation(Origin origin, Way way, String room, long serial, String typist, long nanos) {
@@ -112,7 +126,7 @@ public final class ParticipationHolds {
                 .toList();
     }
 
-    /** Whether every origin has used every room in every way, after the last fault and the room's last change. */
+    /** Whether every origin has used every room in all its ways, after the last fault and the room's last change. */
     public static boolean servesEverybody(Evidence evidence) {
         return new ParticipationHolds(evidence).starved().isEmpty();
     }
@@ -171,14 +185,15 @@ public final class ParticipationHolds {
     private void checkExercised() {
         require(!evidence.faults().isEmpty(), "there was no fault");
         evidence.faults().forEach(fault -> require(fault.removals() > 0, "nobody was removed during: " + fault.name()));
-        for (String port :
-                evidence.origins().stream().map(Origin::port).distinct().toList()) {
-            REFUSABLE.forEach(way -> require(
-                    evidence.refusals().stream()
-                            .anyMatch(each ->
-                                    each.way() == way && each.origin().port().equals(port)),
-                    "no " + way + " was refused at " + port));
-        }
+        Map<String, Set<Way>> ports = new TreeMap<>();
+        evidence.origins().forEach(origin -> ports.put(origin.port(), origin.ways()));
+        ports.forEach((port, ways) -> REFUSABLE.stream()
+                .filter(ways::contains)
+                .forEach(way -> require(
+                        evidence.refusals().stream()
+                                .anyMatch(each -> each.way() == way
+                                        && each.origin().port().equals(port)),
+                        "no " + way + " was refused at " + port)));
         Set<Service> starved = starved();
         services().forEach(service -> require(!starved.contains(service), "missing in the end: " + service));
     }
@@ -203,8 +218,9 @@ public final class ParticipationHolds {
     }
 
     private Stream<Service> services() {
-        return evidence.origins().stream().flatMap(origin -> Stream.of(Way.values())
-                .flatMap(way -> evidence.logs().keySet().stream().map(room -> new Service(origin, way, room))));
+        return evidence.origins().stream()
+                .flatMap(origin -> origin.ways().stream().sorted().flatMap(way -> evidence.logs().keySet().stream()
+                        .map(room -> new Service(origin, way, room))));
     }
 
     /** Once this serial has taken effect. */

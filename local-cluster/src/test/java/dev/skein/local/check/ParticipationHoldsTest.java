@@ -13,6 +13,7 @@ import dev.skein.local.check.ParticipationHolds.Way;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class ParticipationHoldsTest {
 
     private static final Origin BOB = new Origin("bob", "gRPC");
+    private static final Origin FEED = new Origin("bob", "/poll", Set.of(Way.SUBSCRIPTION));
 
     private final List<LogEntry> log = new ArrayList<>(List.of(
             new LogEntry(1, "", "", Effect.ADMITS, "bob", 0),
@@ -36,6 +38,7 @@ class ParticipationHoldsTest {
     private final List<Refusal> refusals = Stream.of(Way.values())
             .map(way -> new Refusal(BOB, way, "refused"))
             .collect(Collectors.toCollection(ArrayList::new));
+    private final List<Origin> origins = new ArrayList<>(List.of(BOB));
     private FaultWindow fault = new FaultWindow("cut", 1, 150);
     private boolean hidesHistory;
 
@@ -101,6 +104,25 @@ class ParticipationHoldsTest {
         assertBroken(Promise.REMOVALS_EXERCISED);
     }
 
+    @Test
+    void aFeedMustBeServedAndRefusedOnlyAsASubscription() {
+        origins.add(FEED);
+        seen.add(new Observation(FEED, Way.SUBSCRIPTION, "room", 7, "", 200));
+        assertBroken(Promise.REMOVALS_EXERCISED);
+
+        refusals.add(new Refusal(FEED, Way.SUBSCRIPTION, ""));
+        assertBroken();
+
+        seen.removeIf(each -> each.origin().equals(FEED));
+        assertBroken(Promise.REMOVALS_EXERCISED);
+    }
+
+    @Test
+    void typingAtAFeedAfterTheRemovalIsALeak() {
+        seen.add(new Observation(FEED, Way.TYPING, "room", 4, "bob", 50));
+        assertBroken(Promise.REMOVED_WRITES_NOTHING, Promise.REMOVED_GETS_NOTHING);
+    }
+
     private static LogEntry message(long serial, String author) {
         return new LogEntry(serial, author, "text " + serial, Effect.NONE, "", 0);
     }
@@ -111,7 +133,7 @@ class ParticipationHoldsTest {
 
     private void assertBroken(Promise... expected) {
         var evidence = new ParticipationHolds.Evidence(
-                Map.of("room", new RoomLog(hidesHistory, log)), List.of(BOB), seen, refusals, List.of(fault));
+                Map.of("room", new RoomLog(hidesHistory, log)), origins, seen, refusals, List.of(fault));
         assertEquals(
                 List.of(expected),
                 ParticipationHolds.check(evidence).stream()
