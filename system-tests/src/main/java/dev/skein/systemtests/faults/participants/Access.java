@@ -58,9 +58,23 @@ public record Access(LocalCluster cluster, Credential root, UserTokens tokens, O
         return URI.create((trust.isPresent() ? "wss://" : "ws://") + node.edge() + "/connection/websocket");
     }
 
+    URI feed(NodeRecord node, String path) {
+        return URI.create((trust.isPresent() ? "https://" : "http://") + node.edge() + path);
+    }
+
     HttpClient http(NodeRecord node) throws IOException {
+        return http(ProxySelector.of(cluster.clientProxy(node.region())));
+    }
+
+    /** For feeds. The emulator is a CONNECT proxy, and the JDK does not tunnel plain HTTP requests. */
+    HttpClient directHttp() throws IOException {
+        return http(HttpClient.Builder.NO_PROXY);
+    }
+
+    private HttpClient http(ProxySelector proxy) throws IOException {
         HttpClient.Builder builder = HttpClient.newBuilder()
-                .proxy(ProxySelector.of(cluster.clientProxy(node.region())))
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(proxy)
                 .connectTimeout(PUBLISH_TIMEOUT);
         return (trust.isPresent() ? builder.sslContext(trusting(trust.get())) : builder).build();
     }

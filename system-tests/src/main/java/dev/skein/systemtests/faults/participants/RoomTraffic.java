@@ -28,8 +28,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Each node has one user with four {@link Device}s, who uses every room while {@link Moderation} removes and adds them.
- * It collects the evidence for {@link ParticipationHolds}. The caller injects the faults.
+ * Each node has one user with four {@link Device}s and two {@link FeedReader}s, who uses every room while {@link
+ * Moderation} removes and adds them. It collects the evidence for {@link ParticipationHolds}. The caller injects the
+ * faults.
  */
 public final class RoomTraffic implements AutoCloseable {
 
@@ -43,7 +44,7 @@ public final class RoomTraffic implements AutoCloseable {
 
     private final Recorder recorder = new Recorder();
     private final List<String> users = new ArrayList<>();
-    private final List<Device> devices = new ArrayList<>();
+    private final List<Reader> readers = new ArrayList<>();
     private final List<FaultWindow> faults = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<Future<?>> tasks = new ArrayList<>();
@@ -52,18 +53,22 @@ public final class RoomTraffic implements AutoCloseable {
 
     public RoomTraffic(Access access, long seed) throws IOException {
         random = new Random(seed);
+        HttpClient direct = access.directHttp();
         for (NodeRecord node : access.cluster().state().nodes()) {
             String user = "user-" + node.id();
             String token = access.token(user);
             HttpClient http = access.http(node);
             users.add(user);
             for (boolean summarised : List.of(false, true)) {
-                devices.add(new GrpcDevice(user, access.connect(node, Credential.token(token)), summarised, recorder));
-                devices.add(new WebSocketDevice(
+                readers.add(new GrpcDevice(user, access.connect(node, Credential.token(token)), summarised, recorder));
+                readers.add(new WebSocketDevice(
                         user,
                         pushes -> new GatewayConnection(http, access.webSocket(node), token, pushes),
                         summarised,
                         recorder));
+            }
+            for (String path : List.of(FeedReader.EVENTS, FeedReader.POLL)) {
+                readers.add(new FeedReader(user, direct, access.feed(node, path), token, recorder));
             }
         }
         moderation = new Moderation(access, users, recorder, random);
@@ -81,11 +86,11 @@ public final class RoomTraffic implements AutoCloseable {
                 Map.of("changes", true, "rooms", rooms, "retention", age, "dedupWindow", "2m"));
     }
 
-    /** Starts the users, and then the removals. In each period, every device makes one call, and at most one user moves. */
+    /** Starts the users, then the removals. In each period, every reader makes one call, and at most one user moves. */
     public void start(Duration period) throws IOException, InterruptedException {
         admitAll();
-        for (Device device : devices) {
-            Cycle<Runnable> calls = new Cycle<>(calls(device), random);
+        for (Reader reader : readers) {
+            Cycle<Runnable> calls = new Cycle<>(calls(reader), random);
             every(period, () -> calls.next().run());
         }
         await("every user is served before the faults", () -> ParticipationHolds.servesEverybody(evidence()));
@@ -116,7 +121,7 @@ public final class RoomTraffic implements AutoCloseable {
         for (Future<?> task : tasks) {
             stop(task);
         }
-        devices.forEach(Device::close);
+        readers.forEach(Reader::close);
         List<Observation> observations = List.copyOf(recorder.observations);
         await("the logs are complete", () -> moderation.logs().entrySet().stream()
                 .allMatch(log -> isComplete(log.getValue().entries(), recorder.lastSerial(log.getKey()))));
@@ -136,12 +141,17 @@ public final class RoomTraffic implements AutoCloseable {
     }
 
     private ParticipationHolds.Evidence evidence(List<Observation> observations) {
-        List<Origin> origins = devices.stream().map(Device::origin).toList();
+        List<Origin> origins = readers.stream().map(Reader::origin).toList();
         return new ParticipationHolds.Evidence(
                 moderation.logs(), origins, observations, List.copyOf(recorder.refusals), faults());
     }
 
-    private static List<Runnable> calls(Device device) {
+    private static List<Runnable> calls(Reader reader) {
+        if (!(reader instanceof Device device)) {
+            return ROOMS.stream()
+                    .<Runnable>map(room -> () -> reader.follow(room))
+                    .toList();
+        }
         return ROOMS.stream()
                 .flatMap(room -> Stream.<Runnable>of(
                         () -> device.follow(room),
@@ -163,7 +173,7 @@ public final class RoomTraffic implements AutoCloseable {
     private void every(Duration period, Runnable task) {
         long millis = period.toMillis();
         tasks.add(timer.scheduleWithFixedDelay(
-                task, tasks.size() * millis / devices.size(), millis, TimeUnit.MILLISECONDS));
+                task, tasks.size() * millis / readers.size(), millis, TimeUnit.MILLISECONDS));
     }
 
     private static void stop(Future<?> task) throws IOException, InterruptedException {
@@ -188,7 +198,7 @@ public final class RoomTraffic implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-        devices.forEach(Device::close);
+        readers.forEach(Reader::close);
         moderation.close();
     }
 }
