@@ -3,6 +3,7 @@ package dev.skein.replication.store;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -13,7 +14,7 @@ import org.rocksdb.Slice;
 
 /**
  * Estimates the share of a database's table files that a full compaction would keep. It reads the live rows of evenly
- * spaced key ranges, 4 MiB in all, and compares their size with what the ranges take on disk.
+ * spaced key ranges, 4 MiB in all, and compares their size with that of all rows before compression.
  *
  * @param hasBlobs whether large values are in {@link BlobFiles}
  */
@@ -25,8 +26,8 @@ record LiveShare(RocksDB db, boolean hasBlobs) {
     /** Keys are searched as numbers of this length. */
     private static final int KEY_BYTES = 48;
 
-    /** A stored row has a sequence number and three lengths. */
-    private static final int ROW_OVERHEAD_BYTES = 11;
+    /** RocksDB counts the sequence number as part of a key. */
+    private static final int ROW_OVERHEAD_BYTES = 8;
 
     private static final BigInteger END =
             BigInteger.ONE.shiftLeft(Byte.SIZE * KEY_BYTES).subtract(BigInteger.ONE);
@@ -34,8 +35,9 @@ record LiveShare(RocksDB db, boolean hasBlobs) {
     /** From 0 to 1. */
     double estimate() throws RocksDBException {
         long total = bytesBefore(END);
+        long uncompressed = uncompressedBytes();
         if (total <= SAMPLES * SAMPLE_BYTES) {
-            return share(liveBytes(BigInteger.ZERO, END), total);
+            return share((double) liveBytes(BigInteger.ZERO, END), uncompressed);
         }
         long live = 0;
         long stored = 0;
@@ -46,11 +48,16 @@ record LiveShare(RocksDB db, boolean hasBlobs) {
             live += liveBytes(from, to);
             stored += bytesBefore(to) - start;
         }
-        return share(live, stored);
+        return stored <= 0 ? 1 : share((double) live / stored * total, uncompressed);
     }
 
-    private static double share(long live, long stored) {
-        return stored <= 0 ? 1 : Math.min(1, (double) live / stored);
+    private long uncompressedBytes() throws RocksDBException {
+        Map<String, String> tables = db.getMapProperty("rocksdb.aggregated-table-properties");
+        return Long.parseLong(tables.get("raw_key_size")) + Long.parseLong(tables.get("raw_value_size"));
+    }
+
+    private static double share(double live, long all) {
+        return all <= 0 ? 1 : Math.min(1, live / all);
     }
 
     /** A key with at most that many bytes before it, and not many fewer. */
@@ -83,12 +90,9 @@ record LiveShare(RocksDB db, boolean hasBlobs) {
                         .setIterateUpperBound(upper);
                 RocksIterator rows = db.newIterator(reads)) {
             long bytes = 0;
-            byte[] previous = {};
+
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-                byte[] key = rows.key();
-                // A table file leaves out what a key shares with the one before.
-                bytes += key.length - Arrays.mismatch(previous, key) + stored(rows.value()) + ROW_OVERHEAD_BYTES;
-                previous = key;
+                bytes += rows.key().length + stored(rows.value()) + ROW_OVERHEAD_BYTES;
             }
             rows.status();
             return bytes;

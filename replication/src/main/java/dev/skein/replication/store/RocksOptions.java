@@ -110,8 +110,8 @@ final class RocksOptions implements AutoCloseable {
                 .setAllowConcurrentMemtableWrite(Runtime.getRuntime().availableProcessors() >= PARALLEL_WRITES_CORES)
                 // Writers that wait for their turn spin by default, on cores that have other work.
                 .setEnableWriteThreadAdaptiveYield(false)
-                // The index is a twentieth of the log and less: half of that isn't worth the processor time.
-                .setCompressionType(CompressionType.NO_COMPRESSION)
+                // With changes, each message has a row, and LZ4 leaves two fifths of those. Blobs are not compressed.
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelZeroFileNumCompactionTrigger(RUNS_MERGED)
                 .setLevelZeroSlowdownWritesTrigger(3 * RUNS_MAX)
                 .setLevelZeroStopWritesTrigger(5 * RUNS_MAX)

@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.primitives.Ints;
 import dev.skein.core.ShardId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -219,7 +221,11 @@ final class BlobFilesIT {
     }
 
     private static byte[] value(int row) {
-        return Arrays.copyOf(text(row).getBytes(ISO_8859_1), 4 << 10);
+        byte[] incompressible = new byte[4 << 10];
+        new Random(row).nextBytes(incompressible);
+        return ByteBuffer.wrap(incompressible)
+                .put(text(row).getBytes(ISO_8859_1))
+                .array();
     }
 
     private static String text(int row) {

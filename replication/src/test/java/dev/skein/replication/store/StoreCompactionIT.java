@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.primitives.Ints;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +22,10 @@ final class StoreCompactionIT {
     @Test
     void onlyDeletionsThatFreeSpaceAskForACompaction(@TempDir Path directory) {
         try (RocksStore store = RocksStore.open(directory)) {
-            write(store, IntStream.range(0, ROWS), new byte[4_096]);
+            // Three quarters of each value are zeros, which compression removes.
+            byte[] random = new byte[2_048];
+            new Random(1).nextBytes(random);
+            write(store, IntStream.range(0, ROWS), Arrays.copyOf(random, 8_192));
             write(store, IntStream.range(ROWS, 3 * ROWS), null);
             assertEquals(OptionalLong.empty(), store.compactedBytes());
 
