@@ -4,7 +4,6 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import dev.skein.core.Ticks;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.DiskReport.Condition;
@@ -33,6 +32,9 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
     private static final long TICK_MILLIS = 50;
+
+    /** While the disk is healthy and has nothing to do. An operation's age counts from its start, so none is lost. */
+    private static final long IDLE_TICK_MILLIS = 200;
 
     /** A look later than this means that the process stood still itself. */
     private static final long LOOK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
@@ -130,7 +132,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     public void start(Runnable whenStalled, Consumer<String> whenTooLong) {
         onStall = whenStalled;
         onEnd = whenTooLong;
-        Ticks.repeat(thread, TICK_MILLIS, TICK_MILLIS, this::safeTick);
+        scheduleTick();
     }
 
     /** Keeps so many bytes free, beyond the configured minimum, for work that needs space before it frees any. */
@@ -143,6 +145,16 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
             tick();
         } catch (RuntimeException defect) {
             LOG.error("disk check failed", defect);
+        }
+        scheduleTick();
+    }
+
+    private void scheduleTick() {
+        boolean idle = view.phase == StallJudge.Phase.WELL && view.ageNanos == 0;
+        try {
+            thread.schedule(this::safeTick, idle ? IDLE_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            // That was the last look.
         }
     }
 
