@@ -206,6 +206,21 @@ class GatewayIT {
     }
 
     @Test
+    void headerAndTrailerLinesAreLimited() throws IOException {
+        String get = "GET /ready HTTP/1.1\r\nHost: x\r\n";
+        String post = "POST /ready HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n";
+        try (Socket most = open(get + "a:\r\n".repeat(127) + "\r\n");
+                Socket headers = open(get + "a:\r\n".repeat(200));
+                Socket trailers = open(post + "a:\r\n".repeat(200))) {
+            assertTrue(head(most).startsWith("HTTP/1.1 200"));
+            for (Socket refused : List.of(headers, trailers)) {
+                String response = new String(refused.getInputStream().readAllBytes(), ISO_8859_1);
+                assertTrue(response.endsWith("header lines: more than 128 (expected: at most 128)"), response);
+            }
+        }
+    }
+
+    @Test
     void onlyAFewRequestsMayBePipelined() throws IOException {
         String request = "HEAD /ready HTTP/1.1\r\nHost: x\r\n\r\n";
         try (Socket socket = open(request.repeat(8))) {

@@ -10,6 +10,7 @@ import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.http.Hosts;
+import dev.skein.server.gateway.http.LimitedHeaders;
 import dev.skein.server.gateway.http.Origins;
 import dev.skein.server.gateway.http.PipeliningLimit;
 import dev.skein.server.gateway.http.RequestDeadline;
@@ -23,6 +24,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flush.FlushConsolidationHandler;
@@ -76,6 +79,12 @@ public final class EdgePort implements AutoCloseable {
                 Optional.of(config.pathPrefix()).filter(path -> !path.isEmpty()).map(PathPrefix::new);
         Optional<ConsolePages> pages = console.map(shown -> new ConsolePages(shown, parts.access()));
         Entrance entrance = new Entrance(parts.loops(), Iterables.size(connections));
+        HttpDecoderConfig decoding = new HttpDecoderConfig()
+                .setMaxInitialLineLength(EdgeLimits.FRAME_BYTES_MAX)
+                .setMaxHeaderSize(HEADER_BYTES_MAX)
+                .setMaxChunkSize(CHUNK_BYTES_MAX)
+                .setHeadersFactory(new LimitedHeaders(DefaultHttpHeadersFactory.headersFactory()))
+                .setTrailersFactory(new LimitedHeaders(DefaultHttpHeadersFactory.trailersFactory()));
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(acceptor, connections)
                 .option(ChannelOption.SO_BACKLOG, EdgeLimits.NEWCOMERS_MAX)
@@ -92,10 +101,7 @@ public final class EdgePort implements AutoCloseable {
                                 .pipeline()
                                 .addLast("deadline", new RequestDeadline())
                                 .addLast("flush", new FlushConsolidationHandler(256, true))
-                                .addLast(
-                                        "http",
-                                        new HttpServerCodec(
-                                                EdgeLimits.FRAME_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
+                                .addLast("http", new HttpServerCodec(decoding))
                                 .addLast("pipelining", new PipeliningLimit())
                                 .addLast("limit", new BodyLimit(api, bodies))
                                 .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))

@@ -17,6 +17,7 @@ import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hook;
+import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -93,7 +94,8 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
         this.sink = sink;
         this.hooks = new FeedHooks(parts, loop, request);
         this.channel = channel;
-        this.pump = parts.fanout().pump(loop, sink::isReady);
+        this.pump =
+                parts.fanout().pump(turn -> loop.execute(() -> sendInTurn(turn)), sink::isReady, EdgeLimits.READS_MAX);
         this.openedNanos = parts.time().nanoTime();
     }
 
@@ -311,6 +313,11 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
         } else {
             sink.gap(epoch, first, last, cause);
         }
+    }
+
+    @Override
+    public void sendInTurn(Runnable work) {
+        parts.runInSlice(loop, share(), work);
     }
 
     @Override

@@ -14,6 +14,9 @@ public final class EdgeLimits {
     /** Such a request as it is sent, because a chunk's header can be longer than its data. Reached: HTTP 413. */
     public static final int CHUNKED_BYTES_MAX = 256 << 10;
 
+    /** Header lines of a request, and likewise its trailer lines. Reached: HTTP 400. */
+    public static final int HEADER_LINES_MAX = 128;
+
     /** HTTP requests that a client sends ahead of their responses. Reached: the connection is closed. */
     public static final int PIPELINED_REQUESTS_MAX = 8;
 

@@ -176,7 +176,8 @@ public final class EdgeSession implements Live {
                 presence,
                 parts.fanout()
                         .pump(
-                                turn -> loop.execute(() -> transport.batch(turn)),
+                                turn -> loop.execute(() -> parts.runInSlice(
+                                        loop, Caller.shareOf(credential.caller()), () -> transport.batch(turn))),
                                 transport::isReady,
                                 EdgeLimits.READS_MAX),
                 this::answered);

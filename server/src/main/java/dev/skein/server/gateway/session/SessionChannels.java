@@ -243,6 +243,11 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     }
 
     @Override
+    public void sendInTurn(Runnable page) {
+        parts.runInSlice(session.client().loop(), share(), page);
+    }
+
+    @Override
     public void wantsToSend(Subscription subscription) {
         pump.add(subscription);
     }

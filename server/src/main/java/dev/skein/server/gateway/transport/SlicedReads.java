@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decrypts, decodes and handles a socket's bytes in time slices, whatever they hold: in those of a WebSocket's user,
- * or of the user of the last HTTP request. Without one they run on the connection's account. While bytes wait, the
+ * or of the user of the last HTTP request. Without one they run in a slice for all strangers. While bytes wait, the
  * socket is not read. It is the first handler of the pipeline. Runs on the connection's event loop.
  */
 public final class SlicedReads extends ChannelDuplexHandler {
@@ -51,10 +51,12 @@ public final class SlicedReads extends ChannelDuplexHandler {
     private final Queue<ByteBuf> waiting = new ArrayDeque<>(1);
     private @Nullable Session session;
     private long share = TimeSlices.UNIDENTIFIED;
+    private long lastUser = TimeSlices.UNIDENTIFIED;
     private long passedBytes;
     private int waitingBytes;
     private int chargedBytes;
 
+    private boolean pooled;
     private boolean stepping;
     private boolean deferred;
     private boolean commandsWait;
@@ -73,19 +75,26 @@ public final class SlicedReads extends ChannelDuplexHandler {
 
     /** From a head with a backend's API key to the next head without one, nothing waits. */
     public void requestBegins(boolean ofBackend) {
-        if (ofBackend || isBackend()) {
-            share = ofBackend ? Caller.SERVICE_SHARE : TimeSlices.UNIDENTIFIED;
+        if (ofBackend) {
+            chargeTo(Caller.SERVICE_SHARE);
+            share = Caller.SERVICE_SHARE;
+        } else if (isBackend()) {
+            share = unidentified();
         }
     }
 
-    /** Each request must show its user anew, because a proxy can send those of several clients on one connection. */
+    /** Each request must show its user anew. */
     public void requestReceived() {
-        share = isBackend() ? share : TimeSlices.UNIDENTIFIED;
+        share = isBackend() && !pooled ? share : unidentified();
     }
 
-    /** The last request was this user's, so the next one is decoded in their time slices. */
+    /** The last request was this user's, so the next one is decoded in their time slices, unless there were others. */
     public void chargeTo(long user) {
-        share = user;
+        if (user != TimeSlices.UNIDENTIFIED) {
+            pooled |= lastUser != TimeSlices.UNIDENTIFIED && lastUser != user;
+            lastUser = user;
+            share = pooled ? TimeSlices.POOLED : user;
+        }
     }
 
     Channel connection() {
@@ -148,10 +157,8 @@ public final class SlicedReads extends ChannelDuplexHandler {
         }
         if (passedBytes < OPENING_BYTES) {
             slices.run(Caller.SERVICE_SHARE, step);
-        } else if (share == TimeSlices.UNIDENTIFIED) {
-            account.run(step);
         } else {
-            slices.run(share, step);
+            account.run(share, step);
         }
     }
 
@@ -170,6 +177,10 @@ public final class SlicedReads extends ChannelDuplexHandler {
             }
             context.fireChannelReadComplete();
         }
+    }
+
+    private long unidentified() {
+        return pooled ? TimeSlices.POOLED : TimeSlices.UNIDENTIFIED;
     }
 
     private boolean isBackend() {

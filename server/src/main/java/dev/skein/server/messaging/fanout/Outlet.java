@@ -57,6 +57,11 @@ public interface Outlet {
         gap(subscription, epoch, first, last, GapCause.GAP_CAUSE_RETENTION);
     }
 
+    /** Runs the sending of a page from the store, at once or in the next turn of the subscription's user. */
+    default void sendInTurn(Runnable page) {
+        page.run();
+    }
+
     /** The subscription could send; the session pumps it in turn with the others. */
     void wantsToSend(Subscription subscription);
 

@@ -462,7 +462,7 @@ public final class Subscription {
         parts.reads
                 .onBehalfOf(new Requester(share, lifetime))
                 .page(shard, query, false)
-                .whenComplete((page, failure) -> loop.execute(() -> {
+                .whenComplete((page, failure) -> loop.execute(() -> outlet.sendInTurn(() -> {
                     reading = false;
                     try {
                         if (phase == Phase.LIVE) {
@@ -471,7 +471,7 @@ public final class Subscription {
                     } finally {
                         pump.hasRead(page == null ? 0 : wireBytes(page));
                     }
-                }));
+                })));
         return false;
     }
 

@@ -23,6 +23,9 @@ public final class TimeSlices {
     /** The share of all connections without a known user. Those of users are odd. */
     public static final long UNIDENTIFIED = 2;
 
+    /** The share of all connections that carry several users' requests, as those of a proxy do. */
+    public static final long POOLED = 4;
+
     private final Loop loop;
     private final TimeSource time;
     private final long exempt;
@@ -53,11 +56,11 @@ public final class TimeSlices {
         this.exempt = exempt;
         this.loop = loop;
         this.time = time;
-        connections = new ConnectionSlices(work -> run(UNIDENTIFIED, work), time);
+        connections = new ConnectionSlices((work, share) -> run(share, work), time);
         roundStartNanos = time.nanoTime();
     }
 
-    /** For the work of a connection while its user is not known. */
+    /** For the work of an HTTP connection, whose user can change with each request. */
     public ConnectionSlices.Account openAccount() {
         return connections.open();
     }

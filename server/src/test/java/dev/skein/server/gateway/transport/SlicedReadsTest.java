@@ -102,8 +102,8 @@ class SlicedReadsTest implements SlicedReads.Session {
     void aKnownUserDoesNotWaitBehindUnidentifiedConnections() {
         receive(OPENING_BYTES);
         ConnectionSlices.Account stranger = timeSlices.openAccount();
-        stranger.run(() -> clock.pause(50));
-        stranger.run(() -> {});
+        stranger.run(TimeSlices.UNIDENTIFIED, () -> clock.pause(50));
+        stranger.run(TimeSlices.UNIDENTIFIED, () -> {});
         reads.chargeTo(1);
 
         receive(1);
@@ -112,6 +112,19 @@ class SlicedReadsTest implements SlicedReads.Session {
         reads.requestReceived();
         receive(1);
         assertTrue(paused());
+    }
+
+    @Test
+    void aConnectionOfSeveralUsersDoesNotWaitBehindTheLastOne() {
+        receive(OPENING_BYTES);
+        timeSlices.run(3, () -> clock.pause(50));
+        timeSlices.run(3, () -> {});
+        reads.chargeTo(1);
+        reads.chargeTo(3);
+
+        receive(1);
+
+        assertFalse(paused());
     }
 
     @Test

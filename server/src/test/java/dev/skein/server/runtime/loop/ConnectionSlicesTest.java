@@ -12,10 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionSlicesTest {
 
+    private static final long SHARE = TimeSlices.UNIDENTIFIED;
+
     private final ManualLoop clock = new ManualLoop();
     private final Queue<Runnable> shared = new ArrayDeque<>();
     private final List<String> done = new ArrayList<>();
-    private final ConnectionSlices slices = new ConnectionSlices(shared::add, clock);
+    private final ConnectionSlices slices = new ConnectionSlices((work, share) -> shared.add(work), clock);
 
     @Test
     void aNewConnectionOvertakesHeavyOnes() {
@@ -53,6 +55,16 @@ class ConnectionSlicesTest {
     }
 
     @Test
+    void aLightConnectionDoesNotTakeAnotherSharesTurn() {
+        submit(used(5), "heavy");
+        slices.open().run(1, () -> done.add("of another share"));
+
+        runShared(1);
+
+        assertEquals(List.of("heavy"), done);
+    }
+
+    @Test
     void usageIsForgotten() {
         Account account = used(50);
         clock.pause(4_000);
@@ -73,7 +85,7 @@ class ConnectionSlicesTest {
             accounts.add(users.openAccount());
         }
 
-        accounts.forEach(account -> account.run(() -> {
+        accounts.forEach(account -> account.run(SHARE, () -> {
             clock.pause(1);
             done.add("step");
         }));
@@ -83,20 +95,20 @@ class ConnectionSlicesTest {
 
     private Account used(int millis) {
         Account account = slices.open();
-        account.run(() -> clock.pause(millis));
+        account.run(SHARE, () -> clock.pause(millis));
         runShared(1);
         return account;
     }
 
     private void loop(Account account) {
-        account.run(() -> {
+        account.run(SHARE, () -> {
             clock.pause(1);
             loop(account);
         });
     }
 
     private void submit(Account account, String name) {
-        account.run(() -> done.add(name));
+        account.run(SHARE, () -> done.add(name));
     }
 
     private void runShared(int steps) {
