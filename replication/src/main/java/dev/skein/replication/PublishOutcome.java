@@ -13,11 +13,16 @@ public sealed interface PublishOutcome {
      * It took effect, now or when it was first sent.
      *
      * @param runs together one receipt per message, in order
+     * @param stages where this attempt spent its time at the leader
      */
-    record Accepted(List<ReceiptRun> runs) implements PublishOutcome {
+    record Accepted(List<ReceiptRun> runs, LeaderStages stages) implements PublishOutcome {
 
         public Accepted {
             runs = List.copyOf(runs);
+        }
+
+        public Accepted(List<ReceiptRun> runs) {
+            this(runs, LeaderStages.UNKNOWN);
         }
 
         /** One per message, in order. */

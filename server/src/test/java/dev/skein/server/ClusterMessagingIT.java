@@ -3,19 +3,26 @@ package dev.skein.server;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.runtime.metrics.PublishStage;
 import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +88,34 @@ class ClusterMessagingIT {
                             .map(message -> message.getBody().getPayload().toStringUtf8())
                             .toList());
         }
+    }
+
+    @Test
+    void aPublishHasItsStagesWhetherOrNotItIsForwarded(@TempDir Path files) throws IOException {
+        ScriptedClient reader = connect(1);
+        reader.subscribe(1, Start.newBuilder().setSerial(1), Integer.MAX_VALUE);
+        Path file = files.resolve("publishes.jfr");
+        int sent = 0;
+        try (Recording recording = new Recording()) {
+            recording.enable("skein.SlowPublish").withThreshold(Duration.ZERO);
+            recording.start();
+            for (int node = 0; node < servers.size(); node++) {
+                ScriptedClient publisher = connect(node);
+                publisher.publish(ScriptedClient.sequenced(1, ++sent, "m").setTimeoutMs(30_000));
+                receipts(publisher, 1);
+                reader.messages(1, sent);
+            }
+            recording.dump(file);
+        }
+
+        List<RecordedEvent> events = RecordingFile.readAllEvents(file);
+        assertEquals(sent, events.size());
+        for (RecordedEvent event : events) {
+            assertEquals("accepted", event.getString("outcome"));
+            assertTrue(event.getLong("synced") + event.getLong("committed") > 0, event::toString);
+        }
+        PublishStage.timers(servers.get(1).metrics())
+                .forEach((stage, timer) -> assertTrue(timer.getCount() > 0, stage::label));
     }
 
     private ScriptedClient connect(int node) {

@@ -5,6 +5,7 @@ import dev.skein.core.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,11 @@ public interface GroupMachine {
 
         /** The entry's bytes. */
         ByteString data();
+
+        /** When this replica's log synced the entry; empty if it has not yet, or long ago. */
+        default OptionalLong syncedNanos() {
+            return OptionalLong.empty();
+        }
 
         /** The proposal, when the entry was proposed by this replica in this term. */
         @Nullable

@@ -11,6 +11,7 @@ import dev.skein.proto.replication.v1.ConsumerCommand;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.LeaderStages;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.PublishRetries;
@@ -198,7 +199,7 @@ final class Proposer {
                 refusal = Errors.overloaded(
                         "node: " + unapplied.max() + " bytes of publishes in flight (expected: fewer)");
             } else {
-                queue.add(new Waiting(section, bytes, whenDone));
+                queue.add(new Waiting(section, bytes, whenDone, time.nanoTime()));
                 queueBytes += bytes;
                 proposeWhatMayGo();
             }
@@ -449,7 +450,7 @@ final class Proposer {
         return Errors.overloaded(text, (int) Math.min(RETRY_AFTER_MILLIS_MAX, millis));
     }
 
-    private record Waiting(SectionView section, int bytes, Consumer<PublishOutcome> whenDone) {}
+    private record Waiting(SectionView section, int bytes, Consumer<PublishOutcome> whenDone, long queuedNanos) {}
 
     /** An entry on its way; the sections' outcomes arrive in their order. */
     final class ProposedEntry implements Proposal {
@@ -466,10 +467,17 @@ final class Proposer {
         }
 
         /** The entry was applied here and is visible to readers. */
-        void applied(List<PublishOutcome> outcomes) {
+        void applied(List<PublishOutcome> outcomes, long syncedNanos, long committedNanos) {
             giveBack();
+            var instants = new LeaderStages.Entry(proposedNanos, syncedNanos, committedNanos, time.nanoTime());
             for (int i = 0; i < publishes.size(); i++) {
-                complete(publishes.get(i).whenDone(), outcomes.get(i));
+                Waiting publish = publishes.get(i);
+                complete(
+                        publish.whenDone(),
+                        outcomes.get(i) instanceof PublishOutcome.Accepted accepted
+                                ? new PublishOutcome.Accepted(
+                                        accepted.runs(), instants.ofSection(publish.queuedNanos()))
+                                : outcomes.get(i));
             }
             finished(this);
         }

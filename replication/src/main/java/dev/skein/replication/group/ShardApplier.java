@@ -111,6 +111,7 @@ final class ShardApplier implements GroupMachine {
     }
 
     private End apply(CommittedEntries entries, List<Applied> mine) {
+        long committedNanos = time.nanoTime();
         ApplyBatch batch = machine.begin();
         long index = 0;
         long term = 0;
@@ -123,7 +124,9 @@ final class ShardApplier implements GroupMachine {
             Proposal proposal = entries.proposal();
             if (proposal instanceof Proposer.ProposedEntry proposed) {
                 leadership.confirmed(proposed.proposedNanos());
-                mine.add(new Applied(proposed, () -> proposed.applied(outcomes)));
+                long syncedNanos =
+                        Math.min(committedNanos, entries.syncedNanos().orElse(committedNanos));
+                mine.add(new Applied(proposed, () -> proposed.applied(outcomes, syncedNanos, committedNanos)));
             } else if (proposal instanceof Proposer.ProposedProgress proposed) {
                 List<Optional<Error>> refusals = batch.consumers();
                 leadership.confirmed(proposed.proposedNanos());

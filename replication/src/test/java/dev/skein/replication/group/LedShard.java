@@ -184,7 +184,7 @@ final class LedShard extends ProposalLog implements AutoCloseable {
             } else if (next.getValue() instanceof Proposer.ProposedCommand command) {
                 command.applied(batch.command());
             } else {
-                ((Proposer.ProposedEntry) next.getValue()).applied(outcomes);
+                ((Proposer.ProposedEntry) next.getValue()).applied(outcomes, 0, 0);
             }
         }
     }

@@ -82,9 +82,9 @@ final class ProposerTest {
                 Error::getDefaultInstance);
         proposer.publish(section("hears"), heard::add, Error::getDefaultInstance);
 
-        proposed.get(0).applied(List.of(new PublishOutcome.Accepted(List.of())));
+        proposed.get(0).applied(List.of(new PublishOutcome.Accepted(List.of())), 0, 0);
         assertEquals(2, proposed.size(), "what waited is proposed behind it");
-        proposed.get(1).applied(List.of(new PublishOutcome.Accepted(List.of())));
+        proposed.get(1).applied(List.of(new PublishOutcome.Accepted(List.of())), 0, 0);
 
         assertEquals(1, heard.size());
     }
@@ -132,7 +132,7 @@ final class ProposerTest {
 
     private void apply(int entry, long millisLater) {
         time.afterMillis(
-                millisLater, () -> proposed.get(entry).applied(List.of(new PublishOutcome.Accepted(List.of()))));
+                millisLater, () -> proposed.get(entry).applied(List.of(new PublishOutcome.Accepted(List.of())), 0, 0));
         time.step(Long.MAX_VALUE);
     }
 

@@ -151,7 +151,8 @@ public record JRaftRuntime(
 
         @Override
         public LogStorage createLogStorage(String group, RaftOptions options) {
-            return new NodeLogStorage(log, runtime.onStorageFailure(), runtime.repair(), machine.applied());
+            return new NodeLogStorage(
+                    log, runtime.onStorageFailure(), runtime.repair(), machine.applied(), machine.syncs());
         }
 
         @Override

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.lmax.disruptor.dsl.Disruptor;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.ReplicaRole;
@@ -94,8 +95,8 @@ public final class JRaftShardLog implements ShardLog {
     public static JRaftShardLog start(JRaftRuntime runtime, GroupSetup setup, GroupMachine machine) {
         PeerId self = runtime.self();
         NodeManager.getInstance().addAddress(self.getEndpoint());
-        MachineAdapter adapter =
-                new MachineAdapter(setup.group(), RaftPeers.node(self), machine, runtime.snapshotWriter());
+        MachineAdapter adapter = new MachineAdapter(
+                setup.group(), RaftPeers.node(self), machine, runtime.snapshotWriter(), TimeSource.system());
         BooleanSupplier mayVote = () -> setup.tombstone().isEmpty()
                 || setup.tombstone().get().isReachedBy(endOf(runtime, setup.group(), adapter.installed()))
                 || committedOf(runtime, setup.group())

@@ -13,11 +13,13 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Utils;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
+import dev.skein.core.TimeSource;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.group.GroupMachine;
 import dev.skein.replication.group.Proposal;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.storage.AppliedEntries;
+import dev.skein.replication.jraft.storage.SyncTimes;
 import dev.skein.replication.nodelog.datadir.DiskFault;
 import dev.skein.replication.shard.snapshot.SnapshotFile;
 import dev.skein.wire.ByteRange;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,7 @@ final class MachineAdapter extends StateMachineAdapter {
     private final Executor snapshotWriter;
     private final NodeId self;
     private final AppliedEntries applied = new AppliedEntries();
+    private final SyncTimes syncs;
 
     private volatile long leadingTerm;
     private volatile long electedTerm;
@@ -53,7 +57,8 @@ final class MachineAdapter extends StateMachineAdapter {
     private volatile boolean started;
     private volatile @Nullable String failure;
 
-    MachineAdapter(String group, NodeId self, GroupMachine machine, Executor snapshotWriter) {
+    MachineAdapter(String group, NodeId self, GroupMachine machine, Executor snapshotWriter, TimeSource time) {
+        this.syncs = new SyncTimes(time);
         this.group = group;
         this.self = self;
         this.machine = machine;
@@ -67,6 +72,10 @@ final class MachineAdapter extends StateMachineAdapter {
 
     AppliedEntries applied() {
         return applied;
+    }
+
+    SyncTimes syncs() {
+        return syncs;
     }
 
     GroupMachine machine() {
@@ -252,6 +261,11 @@ final class MachineAdapter extends StateMachineAdapter {
         @Override
         public long term() {
             return iterator.getTerm();
+        }
+
+        @Override
+        public OptionalLong syncedNanos() {
+            return syncs.of(index());
         }
 
         @Override

@@ -63,6 +63,7 @@ public final class NodeLogStorage implements LogStorage {
     private final Consumer<Throwable> onStorageFailure;
     private final ReadRepair repair;
     private final AppliedEntries applied;
+    private final SyncTimes syncs;
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
 
@@ -73,7 +74,12 @@ public final class NodeLogStorage implements LogStorage {
      * @param repair asked first when such an entry was read: without it JRaft would put the group into its error state for good
      */
     public NodeLogStorage(
-            GroupLog log, Consumer<Throwable> onStorageFailure, ReadRepair repair, AppliedEntries applied) {
+            GroupLog log,
+            Consumer<Throwable> onStorageFailure,
+            ReadRepair repair,
+            AppliedEntries applied,
+            SyncTimes syncs) {
+        this.syncs = syncs;
         this.applied = applied;
         this.log = log;
         this.onStorageFailure = onStorageFailure;
@@ -190,6 +196,10 @@ public final class NodeLogStorage implements LogStorage {
     public int appendEntries(List<LogEntry> entries) {
         boolean appended = done("append", () -> log.append(toRecords(entries)));
         newest = appended ? kept(entries) : null;
+        if (appended && !entries.isEmpty()) {
+            long first = entries.get(0).getId().getIndex();
+            syncs.synced(first, first + entries.size() - 1);
+        }
         return appended ? entries.size() : 0;
     }
 

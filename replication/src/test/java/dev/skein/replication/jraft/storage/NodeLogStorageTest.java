@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
+import dev.skein.core.TimeSource;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.segmented.InMemoryNodeLog;
@@ -33,7 +34,8 @@ class NodeLogStorageTest {
         options.setGroupId("chat--1");
         options.setConfigurationManager(configurations);
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-        storage = new NodeLogStorage(log, damage -> {}, (damage, wait) -> false, new AppliedEntries());
+        storage = new NodeLogStorage(
+                log, damage -> {}, (damage, wait) -> false, new AppliedEntries(), new SyncTimes(TimeSource.system()));
         assertTrue(storage.init(options));
     }
 

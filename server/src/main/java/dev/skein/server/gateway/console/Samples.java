@@ -5,6 +5,7 @@ import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
+import dev.skein.server.runtime.metrics.PublishStage;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ final class Samples {
     private final Meter delivered;
     private final Timer acknowledged;
     private final Timer latency;
+    private final Map<PublishStage, Timer> stages;
     private final Map<String, ArrayDeque<Double>> lines = new LinkedHashMap<>();
     private long lastNanos;
     private long lastPublished;
@@ -34,6 +36,7 @@ final class Samples {
         this.delivered = metrics.meter("deliver.messages");
         this.acknowledged = metrics.timer("publish.ack");
         this.latency = metrics.timer("deliver.latency");
+        this.stages = PublishStage.timers(metrics);
     }
 
     /** @param cluster figures of the whole cluster, by the name of their line */
@@ -50,6 +53,8 @@ final class Samples {
             add("ackP99Ms", acks.get99thPercentile() / NANOS_A_MILLI);
             add("deliveryP50Ms", deliveries.getMedian() / NANOS_A_MILLI);
             add("deliveryP99Ms", deliveries.get99thPercentile() / NANOS_A_MILLI);
+            stages.forEach((stage, timer) ->
+                    add(stage.label() + "StageP99Ms", timer.getSnapshot().get99thPercentile() / NANOS_A_MILLI));
             add("sessions", gauge("sessions.open") + gauge("edge.sessions"));
             cluster.forEach(this::add);
         }

@@ -406,7 +406,7 @@ public final class Subscription {
         List<TailMessage> messages = withoutEarlierEphemerals(slice.messages());
         slot += slice.messages().size();
         if (!slice.messages().isEmpty()) {
-            parts.metrics.fromRing(slice.messages());
+            parts.metrics.fromRing(slice.messages(), slice.arrivedNanos());
         }
         deliver(messages, summarised);
         if (passesOmitted && phase == Phase.LIVE) {

@@ -236,7 +236,12 @@ final class TailRing {
             }
             taken.add(each);
         }
-        return new Slice(false, epoch, taken, from + taken.size() == entries.size() ? lastSerial : 0);
+        return new Slice(
+                false,
+                epoch,
+                taken,
+                from + taken.size() == entries.size() ? lastSerial : 0,
+                taken.isEmpty() ? 0 : entries.addedNanos(from + taken.size() - 1));
     }
 
     /** Whether it has started, and has not reached this serial. */
@@ -410,9 +415,10 @@ final class TailRing {
      * @param epoch of the messages
      * @param messages in order; empty at the end of the ring
      * @param lastSerial the ring's, if the slice reaches its end; otherwise 0
+     * @param arrivedNanos when its newest message entered the ring
      */
-    record Slice(boolean lost, long epoch, List<TailMessage> messages, long lastSerial) {
+    record Slice(boolean lost, long epoch, List<TailMessage> messages, long lastSerial, long arrivedNanos) {
 
-        static final Slice LOST = new Slice(true, 0, List.of(), 0);
+        static final Slice LOST = new Slice(true, 0, List.of(), 0, 0);
     }
 }

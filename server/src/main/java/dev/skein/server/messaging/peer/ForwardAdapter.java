@@ -183,7 +183,10 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
 
     private static ForwardResult.Builder result(long call, PublishOutcome outcome) {
         return outcome instanceof PublishOutcome.Accepted accepted
-                ? ForwardResult.newBuilder().setCallId(call).addAllRuns(accepted.runs())
+                ? ForwardResult.newBuilder()
+                        .setCallId(call)
+                        .addAllRuns(accepted.runs())
+                        .addAllStageMicros(accepted.stages().toList())
                 : refusal(call, ((PublishOutcome.Refused) outcome).error());
     }
 

@@ -9,6 +9,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ForwardFrame;
 import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.replication.LeaderStages;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.PublishRetries;
 import dev.skein.server.peer.locate.RoundTrips;
@@ -233,7 +234,8 @@ final class ForwardLink {
             call.whenDone.accept(
                     result.hasError()
                             ? new PublishOutcome.Refused(result.getError())
-                            : new PublishOutcome.Accepted(result.getRunsList()));
+                            : new PublishOutcome.Accepted(
+                                    result.getRunsList(), LeaderStages.of(result.getStageMicrosList())));
         }
     }
 

@@ -11,6 +11,7 @@ final class PendingPublish {
     final CheckedPublish publish;
     final long acceptedNanos;
     final long deadlineNanos;
+    final PublishTrace trace;
     private final Consumer<PublishOutcome> reply;
 
     /** Grows with each send and each recall; an answer to an older attempt is told by it. */
@@ -31,10 +32,11 @@ final class PendingPublish {
 
     private Runnable afterAttempts = () -> {};
 
-    PendingPublish(CheckedPublish publish, long nowNanos, Consumer<PublishOutcome> reply) {
+    PendingPublish(CheckedPublish publish, PublishTrace trace, Consumer<PublishOutcome> reply) {
+        this.trace = trace;
         this.publish = publish;
-        this.acceptedNanos = nowNanos;
-        this.deadlineNanos = nowNanos + publish.timeoutMillis() * 1_000_000;
+        this.acceptedNanos = trace.receivedNanos;
+        this.deadlineNanos = acceptedNanos + publish.timeoutMillis() * 1_000_000;
         this.reply = reply;
     }
 
@@ -42,6 +44,7 @@ final class PendingPublish {
         sentTo = target;
         sentNanos = nowNanos;
         attemptsOpen++;
+        trace.sent(target);
         return ++attempt;
     }
 

@@ -163,12 +163,13 @@ final class PublishLane {
         overtaker = each == overtaker ? null : overtaker;
         int attempt = each.sendTo(target, time.nanoTime());
         soleTarget = pending.size() == 1 || target.equals(soleTarget) ? target : null;
-        proposals.propose(
-                target,
-                shard,
-                sender,
-                each.publish.section(),
-                outcome -> loop.execute(() -> done(each, attempt, target, outcome)));
+        proposals.propose(target, shard, sender, each.publish.section(), outcome -> {
+            long respondedNanos = time.nanoTime();
+            loop.execute(() -> {
+                each.trace.responded(target, respondedNanos);
+                done(each, attempt, target, outcome);
+            });
+        });
     }
 
     private void done(PendingPublish each, int attempt, NodeId target, PublishOutcome outcome) {

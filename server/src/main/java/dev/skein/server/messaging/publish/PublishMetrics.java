@@ -6,7 +6,11 @@ import com.codahale.metrics.Timer;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.runtime.metrics.NamespaceMeters;
+import dev.skein.server.runtime.metrics.PublishStage;
+import dev.skein.server.runtime.metrics.Sampler;
 import dev.skein.wire.Errors;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -15,6 +19,8 @@ public final class PublishMetrics {
 
     private final MetricRegistry registry;
     private final Timer acknowledged;
+    private final Map<PublishStage, Timer> stages;
+    private final Sampler sampler = new Sampler();
     private final Meter messages;
     private final Meter forwarded;
     private final NamespaceMeters namespaceMessages;
@@ -23,10 +29,20 @@ public final class PublishMetrics {
     public PublishMetrics(MetricRegistry registry) {
         this.registry = registry;
         acknowledged = registry.timer("publish.ack");
+        stages = PublishStage.timers(registry);
         messages = registry.meter("publish.messages");
         forwarded = registry.meter("publish.forwarded");
         namespaceMessages = new NamespaceMeters(registry, "namespace.publish.messages");
         namespaceBytes = new NamespaceMeters(registry, "namespace.publish.bytes");
+    }
+
+    void done(CheckedPublish publish, PublishTrace trace, long nowNanos, PublishOutcome outcome) {
+        done(publish, nowNanos - trace.receivedNanos, outcome);
+        trace.recordIfSlow(publish, outcome, nowNanos);
+        if (sampler.picks(nowNanos)) {
+            trace.forEachStage(outcome, nowNanos, (stage, nanos) -> Objects.requireNonNull(stages.get(stage))
+                    .update(nanos, TimeUnit.NANOSECONDS));
+        }
     }
 
     void done(CheckedPublish publish, long nanos, PublishOutcome outcome) {

@@ -200,12 +200,12 @@ public final class Publisher {
     private PendingPublish accept(CheckedPublish publish, Consumer<PublishOutcome> reply) {
         inFlight++;
         bytesInFlight += publish.bytes();
-        long accepted = parts.time.nanoTime();
-        return new PendingPublish(publish, accepted, outcome -> {
+        PublishTrace trace = new PublishTrace(parts.time.nanoTime());
+        return new PendingPublish(publish, trace, outcome -> {
             inFlight--;
             bytesInFlight -= publish.bytes();
             parts.unanswered.giveBack(publish.bytes());
-            parts.metrics.done(publish, parts.time.nanoTime() - accepted, outcome);
+            parts.metrics.done(publish, trace, parts.time.nanoTime(), outcome);
             reply.accept(outcome);
         });
     }
