@@ -87,13 +87,14 @@ public final class Console {
     /** Looks; called every {@link #LOOK_MILLIS} by one thread. */
     public void look() {
         long now = time.wallMillis();
+        boolean shown = read || !watchers.isEmpty();
         List<MemberView> known = members.get();
         if (isStatusDue(known)) {
             present = status.get();
             happenings.look(now, present);
         }
         NodeFigures figures = new NodeFigures(present, known);
-        samples.take(time.nanoTime(), figures.cluster());
+        samples.take(time.nanoTime(), figures.cluster(), shown);
         Document document = new Document(present, known, figures);
         Map<String, List<Double>> lines = samples.lines();
         List<Happenings.Happening> events = happenings.newestFirst();

@@ -15,6 +15,7 @@ import java.util.Map;
 final class Samples {
 
     private static final int KEPT = 180;
+    private static final int REUSES_MAX = 14;
     private static final double NANOS_A_SECOND = 1e9;
     private static final double NANOS_A_MILLI = 1e6;
 
@@ -25,9 +26,11 @@ final class Samples {
     private final Timer latency;
     private final Map<PublishStage, Timer> stages;
     private final Map<String, ArrayDeque<Double>> lines = new LinkedHashMap<>();
+    private final Map<String, Double> percentiles = new LinkedHashMap<>();
     private long lastNanos;
     private long lastPublished;
     private long lastDelivered;
+    private int reusesLeft;
     private boolean begun;
 
     Samples(MetricRegistry metrics) {
@@ -39,22 +42,22 @@ final class Samples {
         this.stages = PublishStage.timers(metrics);
     }
 
-    /** @param cluster figures of the whole cluster, by the name of their line */
-    void take(long nowNanos, Map<String, Double> cluster) {
+    /**
+     * @param cluster figures of the whole cluster, by the name of their line
+     * @param shown whether anybody looks. If not, percentiles are reused, because each timer's take a sort
+     */
+    void take(long nowNanos, Map<String, Double> cluster, boolean shown) {
         long nowPublished = published.getCount();
         long nowDelivered = delivered.getCount();
         double seconds = (nowNanos - lastNanos) / NANOS_A_SECOND;
         if (begun && seconds > 0) {
-            Snapshot acks = acknowledged.getSnapshot();
-            Snapshot deliveries = latency.getSnapshot();
+            if (shown || --reusesLeft < 0) {
+                reusesLeft = REUSES_MAX;
+                readPercentiles();
+            }
             add("publishedPerSecond", (nowPublished - lastPublished) / seconds);
             add("deliveredPerSecond", (nowDelivered - lastDelivered) / seconds);
-            add("ackP50Ms", acks.getMedian() / NANOS_A_MILLI);
-            add("ackP99Ms", acks.get99thPercentile() / NANOS_A_MILLI);
-            add("deliveryP50Ms", deliveries.getMedian() / NANOS_A_MILLI);
-            add("deliveryP99Ms", deliveries.get99thPercentile() / NANOS_A_MILLI);
-            stages.forEach((stage, timer) ->
-                    add(stage.label() + "StageP99Ms", timer.getSnapshot().get99thPercentile() / NANOS_A_MILLI));
+            percentiles.forEach(this::add);
             add("sessions", gauge("sessions.open") + gauge("edge.sessions"));
             cluster.forEach(this::add);
         }
@@ -69,6 +72,17 @@ final class Samples {
         Map<String, List<Double>> copies = new LinkedHashMap<>();
         lines.forEach((name, line) -> copies.put(name, List.copyOf(line)));
         return copies;
+    }
+
+    private void readPercentiles() {
+        Snapshot acks = acknowledged.getSnapshot();
+        Snapshot deliveries = latency.getSnapshot();
+        percentiles.put("ackP50Ms", acks.getMedian() / NANOS_A_MILLI);
+        percentiles.put("ackP99Ms", acks.get99thPercentile() / NANOS_A_MILLI);
+        percentiles.put("deliveryP50Ms", deliveries.getMedian() / NANOS_A_MILLI);
+        percentiles.put("deliveryP99Ms", deliveries.get99thPercentile() / NANOS_A_MILLI);
+        stages.forEach((stage, timer) -> percentiles.put(
+                stage.label() + "StageP99Ms", timer.getSnapshot().get99thPercentile() / NANOS_A_MILLI));
     }
 
     private void add(String name, double value) {
