@@ -50,7 +50,7 @@ public final class MemberReads {
                 .exceptionally(MemberReads::failed);
     }
 
-    private static Reply.Builder failed(Throwable failure) {
+    public static Reply.Builder failed(Throwable failure) {
         var error = PeerErrors.ofRead(failure);
         return refused(
                 error.getReason() == Reason.REASON_PRESENCE_OFF ? Refusal.NOT_AVAILABLE.error() : Refusal.of(error));

@@ -329,36 +329,12 @@ final class Asking {
         }
     }
 
-    /** Encoding responses keeps the event loops busy, so all of a user's sessions together read no more than one may. */
-    private <T> void readInTurn(int commandId, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
-        long share = session.credential().requester().share();
-        if (share == Caller.SERVICE_SHARE) {
-            replyWhenRead(commandId, read.get(), reply, () -> {});
-            return;
-        }
-        Turns<Long>.Turn turn = parts.readTurns().of(share, loop);
-        turn.begin(() -> {
-            if (closed) {
-                turn.end();
-                wasRead(() -> {});
-            } else {
-                CompletableFuture<T> begun =
-                        CompletableFuture.completedFuture(read).thenCompose(Supplier::get);
-                replyWhenRead(commandId, begun, reply, turn::end);
-            }
-        });
-    }
-
-    private <T> void replyWhenRead(int commandId, CompletableFuture<T> read, Consumer<T> reply, Runnable done) {
-        long share = session.credential().requester().share();
-        read.whenComplete((result, failure) -> loop.execute(() -> parts.runInSlice(loop, share, () -> {
-            done.run();
-            wasRead(
-                    failure == null
-                            ? () -> reply.accept(result)
-                            : () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))));
-        })));
-    }
+private <T> void readInTurn(int commandId, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
+new UserReads(parts, loop, session.credential(), () -> closed).run(read, (result, failure) -> wasRead(
+failure == null
+? () -> reply.accept(result)
+: () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure)))));
+}
 
     private void wasRead(Runnable respond) {
         inFlight--;

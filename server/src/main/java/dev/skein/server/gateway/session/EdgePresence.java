@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.session;
 
+import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.edge.v1.ClientInfo;
@@ -43,7 +44,12 @@ final class EdgePresence {
     private final Loop loop;
     private final SessionParts session;
     private final Map<String, Being> channels = new HashMap<>();
-    private int inFlight;
+    
+/** Joins and leaves that wait for the user's time slice. Sessions share the lists of events. */
+private final List<Changes> waiting = new ArrayList<>(0);
+
+private int waitingEvents;
+private int inFlight;
     private boolean closed;
 
     EdgePresence(EdgeParts parts, Loop loop, SessionParts session) {
@@ -74,7 +80,7 @@ final class EdgePresence {
             being.watch = parts.presence().watch(place, loop, new MemberFeeds.Listener() {
                 @Override
                 public void changed(List<PresenceEvent> events) {
-                    push(channel, being, events);
+                    enqueue(new Changes(channel, being, events));
                 }
 
                 @Override
@@ -137,19 +143,35 @@ final class EdgePresence {
                 .anyMatch(being -> being.member && being.place.channel().equals(full));
     }
 
-    private void push(String channel, Being being, List<PresenceEvent> events) {
-        if (channels.get(channel) != being || being.watch == null) {
-            return;
-        }
-        MemberPushes encoded = session.pushes().members(session.client().codec());
-        List<byte[]> pushes = new ArrayList<>(events.size());
-        for (PresenceEvent each : events) {
-            if (each.kind() != PresenceEvent.Kind.UPDATED) {
-                pushes.add(encoded.of(channel, each));
-            }
-        }
-        session.client().push(pushes);
-    }
+private void enqueue(Changes changes) {
+boolean scheduled = !waiting.isEmpty();
+if (waitingEvents > EdgeLimits.PRESENCE_EVENTS_WAITING_MAX) {
+session.client().close(Farewell.SLOW);
+return;
+}
+waiting.add(changes);
+waitingEvents += changes.events.size();
+if (!scheduled) {
+parts.runInSlice(loop, Caller.shareOf(session.credential().caller()), this::push);
+}
+}
+
+private void push() {
+MemberPushes encoded = session.pushes().members(session.client().codec());
+List<byte[]> pushes = new ArrayList<>(waitingEvents);
+for (Changes changes : waiting) {
+if (channels.get(changes.channel) == changes.being && changes.being.watch != null) {
+for (PresenceEvent each : changes.events) {
+if (each.kind() != PresenceEvent.Kind.UPDATED) {
+pushes.add(encoded.of(changes.channel, each));
+}
+}
+}
+}
+waiting.clear();
+waitingEvents = 0;
+session.client().push(pushes);
+}
 
     // ---- asking
 
@@ -181,7 +203,8 @@ final class EdgePresence {
                                     + " (expected: at most " + EdgeLimits.PRESENCE_IN_FLIGHT_MAX + ")"));
         } else {
             inFlight++;
-            Runnable read = () -> question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));
+            Runnable read = () -> new UserReads(parts, loop, session.credential(), () -> closed)
+.run(question, (answer, failure) -> answered(commandId, failure == null ? answer : MemberReads.failed(failure)));
             new ReadHooks(parts, session)
                     .ask(commandId, new PartialRead<>(List.of(channel)), true, read, () -> inFlight--);
         }
@@ -213,7 +236,9 @@ final class EdgePresence {
         new ArrayList<>(channels.keySet()).forEach(this::ended);
     }
 
-    /** The client's being in a channel. */
+    private record Changes(String channel, Being being, List<PresenceEvent> events) {}
+
+/** The client's being in a channel. */
     private static final class Being {
 
         private final Place place;
