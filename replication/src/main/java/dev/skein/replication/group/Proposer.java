@@ -300,6 +300,12 @@ final class Proposer {
      * @param untimed the serialised entry without its time
      */
     void command(ByteString untimed, Consumer<CommandOutcome> whenDone, Supplier<Error> whenClosed) {
+        command(untimed, false, whenDone, whenClosed);
+    }
+
+    /** @param withChecksums whether to add {@link BlockChecksums}, so that its messages can be read by offset */
+    void command(
+            ByteString untimed, boolean withChecksums, Consumer<CommandOutcome> whenDone, Supplier<Error> whenClosed) {
         Error refusal = null;
         synchronized (this) {
             if (term == 0) {
@@ -311,7 +317,8 @@ final class Proposer {
                 refusal = Errors.overloaded("node: " + unapplied.max() + " bytes in flight (expected: fewer)");
             } else {
                 commandsInFlight++;
-                log.get().propose(stamped(untimed), term, new ProposedCommand(whenDone, untimed.size(), opening));
+                ByteBuffer entry = stamped(untimed, withChecksums);
+                log.get().propose(entry, term, new ProposedCommand(whenDone, untimed.size(), opening));
             }
         }
         if (refusal != null) {
@@ -328,17 +335,23 @@ final class Proposer {
                 ShardEntry.newBuilder().addConsumers(command).build().toByteString();
         synchronized (this) {
             if (term != 0) {
-                log.get().propose(stamped(untimed), term, new ProposedProgress(whenDone, time.nanoTime()));
+                log.get().propose(stamped(untimed, false), term, new ProposedProgress(whenDone, time.nanoTime()));
                 return;
             }
         }
         whenDone.accept(Optional.of(whenClosed.get()));
     }
 
-    private ByteBuffer stamped(ByteString untimed) {
+    private ByteBuffer stamped(ByteString untimed, boolean withChecksums) {
         ByteString stamp =
                 ShardEntry.newBuilder().setTimeMs(clock.stamp()).build().toByteString();
-        return ByteBuffer.wrap(stamp.concat(untimed).toByteArray());
+        int size = stamp.size() + untimed.size();
+        byte[] entry = new byte[size + (withChecksums ? BlockChecksums.bytesFor(size) : 0)];
+        stamp.concat(untimed).copyTo(entry, 0);
+        if (entry.length > size) {
+            BlockChecksums.write(entry);
+        }
+        return ByteBuffer.wrap(entry);
     }
 
     private void proposeWhatMayGo() {

@@ -122,7 +122,8 @@ final class ShardWrites {
                 done.complete(result.apply(outcome));
             }
         };
-        proposer.command(entry.build().toByteString(), whenDone, state::notLeading);
+        boolean withChecksums = entry.hasRestore() && machine.featureLevel() >= FeatureLevel.CROWDS;
+        proposer.command(entry.build().toByteString(), withChecksums, whenDone, state::notLeading);
         return done;
     }
 

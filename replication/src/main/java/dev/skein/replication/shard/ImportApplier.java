@@ -22,6 +22,7 @@ import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.Slice;
 import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
+import dev.skein.replication.shard.read.EntryLayout;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.ErasureJournal;
@@ -104,9 +105,11 @@ record ImportApplier(
             throws InvalidProtocolBufferException {
         int repeated = 0;
         Draft draft = new Draft("", 0, 0);
+        EntryLayout layout = new EntryLayout(entry);
         for (int i = 0; i < batch.getRunsCount(); i++) {
             MessageRun place = batch.getRuns(i);
             SectionView section = entry.section(i);
+            layout.add(section);
             String channel = section.channel(0);
             if (!draft.isContinuedBy(channel, place)) {
                 add(draft);
@@ -116,20 +119,21 @@ record ImportApplier(
             int from = (int) Math.min(section.messages(), draft.nextSerial() - place.getFirstSerial());
             repeated += from > 0 ? 1 : 0;
             if (from < section.messages()) {
-                take(draft, section, i, from, keyed);
+                Slice slice = new Slice(i, from, section.messages() - from, progress.shardSerial + 1);
+                take(draft, section, slice.at(layout.locate(slice)), keyed);
             }
         }
         add(draft);
         return repeated;
     }
 
-    private void take(Draft draft, SectionView section, int ordinal, int from, List<Keyed> keyed) {
+    private void take(Draft draft, SectionView section, Slice slice, List<Keyed> keyed) {
         progress.advanceTime(draft.timeMillis);
-        draft.slices.add(new Slice(ordinal, from, section.messages() - from, progress.shardSerial + 1));
+        draft.slices.add(slice);
         boolean latestPerKey = progress.policy.getRetention().getLatestPerKey();
         WireReader reader = section.reader();
         CRC32C crc = new CRC32C();
-        for (int i = from; i < section.messages(); i++) {
+        for (int i = slice.ordinal(); i < section.messages(); i++) {
             long serial = draft.nextSerial();
             draft.count++;
             draft.bytes += section.messageBytes(i);

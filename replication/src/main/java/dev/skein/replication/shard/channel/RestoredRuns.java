@@ -89,7 +89,7 @@ public final class RestoredRuns {
         if (indexed.isEmpty()) {
             return;
         }
-        EntryIndexer indexer = new EntryIndexer(writes, progress, newestMillis, indexed.size(), SliceLocator.NONE);
+        EntryIndexer indexer = new EntryIndexer(writes, progress, newestMillis, indexed.size(), Slice::place);
         indexed.forEach(each -> indexer.add(each.head(), each.run()));
         indexer.finish();
         newest.clear();

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.nodelog.RecordBytes;
+import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.removal.Redactor;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -73,6 +76,23 @@ class PlacedRunsTest {
                         .clearFirstSequence()
                         .build()
                         .toByteString());
+        assertSamePages();
+        assertTrue(disk.bytesRead < CHANNELS * 2_500, () -> "read: " + disk.bytesRead);
+    }
+
+    @Test
+    void aPageOfRestoredMessagesReadsOnlyTheirBlocks() {
+        ImportBatch.Builder batch = ImportBatch.newBuilder().setThrough(1);
+        for (SectionChannel part : section().getChannelsList()) {
+            batch.addRunsBuilder()
+                    .setChannel(part.getChannel())
+                    .setFirstSerial(1)
+                    .setTimeMs(shard.now)
+                    .setProducer(TestShard.ALICE)
+                    .setFirstSequence(7)
+                    .addAllBodies(part.getMessagesList());
+        }
+        apply(ImportEntries.entry(batch.build()).build().toByteArray());
         assertSamePages();
         assertTrue(disk.bytesRead < CHANNELS * 2_500, () -> "read: " + disk.bytesRead);
     }
@@ -143,13 +163,16 @@ class PlacedRunsTest {
     }
 
     private void apply(ByteString... sections) {
-        shard.policy(TestShard.POLICY.toBuilder().build());
         UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
         Stream.of(sections).forEach(field::addLengthDelimited);
-        byte[] entry = UnknownFieldSet.newBuilder()
+        apply(UnknownFieldSet.newBuilder()
                 .addField(ShardEntry.SECTIONS_FIELD_NUMBER, field.build())
                 .build()
-                .toByteArray();
+                .toByteArray());
+    }
+
+    private void apply(byte[] entry) {
+        shard.policy(TestShard.POLICY.toBuilder().build());
         disk.bytes = Arrays.copyOf(entry, entry.length + BlockChecksums.bytesFor(entry.length));
         BlockChecksums.write(disk.bytes);
         shard.log.put(INDEX, ByteString.copyFrom(disk.bytes));
