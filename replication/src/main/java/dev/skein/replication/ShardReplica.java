@@ -117,9 +117,10 @@ public interface ShardReplica {
      * Opens an export of this replica's state. Call {@link #confirmRead} first to include all that was acknowledged.
      *
      * @param afterIndex only messages of later entries; 0: all. Channels are always exported in full
+     * @param idsSinceMillis only message ids of this log time or later
      * @throws ReplicationException NO_REPLICA while older messages are still being fetched here
      */
-    default ShardExport export(long afterIndex) {
+    default ShardExport export(long afterIndex, long idsSinceMillis) {
         throw unsupported("export");
     }
 

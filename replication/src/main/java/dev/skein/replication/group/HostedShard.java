@@ -230,8 +230,8 @@ public final class HostedShard implements ShardReplica {
     }
 
     @Override
-    public ShardExport export(long afterIndex) {
-        return history.export(afterIndex);
+    public ShardExport export(long afterIndex, long idsSinceMillis) {
+        return history.export(afterIndex, idsSinceMillis);
     }
 
     /** What this replica must erase from its log. */

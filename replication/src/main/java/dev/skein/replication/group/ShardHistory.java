@@ -37,9 +37,9 @@ final class ShardHistory {
         }
     }
 
-    ShardExport export(long afterIndex) {
+    ShardExport export(long afterIndex, long idsSinceMillis) {
         requireWhole();
-        return machine.export(afterIndex);
+        return machine.export(afterIndex, idsSinceMillis);
     }
 
     void dump(Consumer<DumpedMessage> rows) {

@@ -79,8 +79,10 @@ final class ShardWrites {
         if (invalid.isPresent()) {
             return CompletableFuture.failedFuture(new ReplicationException(invalid.get()));
         }
+        boolean takesIds = machine.featureLevel() >= FeatureLevel.CROWDS;
         return command(
-                ImportEntries.entry(batch),
+                ImportEntries.entry(
+                        takesIds ? batch : batch.toBuilder().clearIds().build()),
                 state.refusal.or(this::clockInDoubt),
                 outcome -> ((CommandOutcome.Imported) outcome).through());
     }

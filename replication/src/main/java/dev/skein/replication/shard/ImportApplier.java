@@ -8,6 +8,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.proto.replication.v1.ShardSummary;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.shard.change.ChangeIndex;
@@ -59,6 +60,7 @@ record ImportApplier(
         if (fresh && refusal.isEmpty()) {
             List<Keyed> keyed = new ArrayList<>();
             unused = addMessages(batch, entry, keyed);
+            batch.getIdsList().forEach(this::restore);
             batch.getChannelsList()
                     .forEach(state -> runs.extend(state.getChannel(), lastSerial(state), state.getTrimmedTimeMs()));
             runs.endEntry();
@@ -82,6 +84,14 @@ record ImportApplier(
         progress.digest.add(progress.importedThrough);
         return refusal.<CommandOutcome>map(CommandOutcome.Refused::new)
                 .orElse(new CommandOutcome.Imported(progress.importedThrough));
+    }
+
+    /** A retry gets the id's serial in its receipt, so the channel must not assign that serial again. */
+    private void restore(RememberedId id) {
+        ids.restore(id);
+        if (channels.head(id.getChannel()).exists()) {
+            runs.extend(id.getChannel(), id.getSerial(), 0);
+        }
     }
 
     /** A room is restored even if none of its messages is, and its creation had a serial. */

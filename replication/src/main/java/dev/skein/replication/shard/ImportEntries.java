@@ -15,6 +15,7 @@ import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ReplicationException;
@@ -45,6 +46,7 @@ public final class ImportEntries {
             within("after", batch.getAfter(), 0, Long.MAX_VALUE);
             within("through", batch.getThrough(), batch.getAfter(), Long.MAX_VALUE);
             batch.getRunsList().forEach(run -> check(run, timeMax));
+            batch.getIdsList().forEach(id -> check(id, timeMax));
             batch.getChannelsList().forEach(ImportEntries::check);
             if (batch.hasPending()) {
                 check(batch.getPending());
@@ -63,6 +65,7 @@ public final class ImportEntries {
         ImportBatch.Builder places = ImportBatch.newBuilder()
                 .setAfter(batch.getAfter())
                 .setThrough(batch.getThrough())
+                .addAllIds(batch.getIdsList())
                 .addAllChannels(batch.getChannelsList())
                 .setSummary(batch.getSummary())
                 .setSupersede(batch.getSupersede());
@@ -99,6 +102,13 @@ public final class ImportEntries {
                 throw new ReplicationException(Refusals.malformed("body", body.size() + " bytes", "a MessageBody"));
             }
         }
+    }
+
+    private static void check(RememberedId id, long timeMax) {
+        channel(id.getChannel());
+        within("bytes of a message id", id.getId().size(), 1, Limits.ENTRY_BYTES_MAX);
+        within("serial of a message id", id.getSerial(), 0, SERIAL_MAX);
+        within("time of a message id", id.getTimeMs(), 0, timeMax);
     }
 
     private static void check(ChannelState state) {

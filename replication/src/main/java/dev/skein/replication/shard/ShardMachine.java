@@ -359,8 +359,8 @@ public final class ShardMachine implements AutoCloseable {
     }
 
     /** See {@link dev.skein.replication.ShardReplica#export}. */
-    public ShardExport export(long afterIndex) {
-        return exports.add(() -> reader.export(afterIndex), consumers::backlogs);
+    public ShardExport export(long afterIndex, long idsSinceMillis) {
+        return exports.add(() -> reader.export(afterIndex, idsSinceMillis), consumers::backlogs);
     }
 
     /** Reads the shard in log order. */

@@ -120,7 +120,7 @@ final class DeletingShard {
 
     List<ExportChunk> export(long afterIndex) {
         List<ExportChunk> chunks = new ArrayList<>();
-        try (ShardExport export = shard.machine.export(afterIndex)) {
+        try (ShardExport export = shard.machine.export(afterIndex, 0)) {
             do {
                 chunks.add(export.next(1 << 10));
             } while (!chunks.get(chunks.size() - 1).hasEnd());
@@ -135,6 +135,7 @@ final class DeletingShard {
                     .setAfter(position)
                     .setThrough(++position)
                     .addAllRuns(chunk.getRunsList())
+                    .addAllIds(chunk.getIdsList())
                     .addAllChannels(chunk.getChannelsList())
                     .setSummary(chunk.getEnd())
                     .build()));

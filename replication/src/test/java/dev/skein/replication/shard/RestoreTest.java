@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelQuery;
@@ -66,6 +68,42 @@ final class RestoreTest {
     }
 
     @Test
+    void anExportHasTheIdsSinceATimeThatAreWithinTheWindow() {
+        List<Long> times = new ArrayList<>();
+        for (String id : List.of("expired", "old", "new")) {
+            source.shard.now += TestShard.POLICY.getDedupWindowMs() * 2 / 3;
+            times.add(source.shard.now);
+            source.shard.publish(TestShard.bodies(
+                    MessageBody.newBuilder().setMessageId(id).build().toByteString()));
+        }
+
+        assertEquals(List.of("new", "old"), exportedIds(0));
+        assertEquals(List.of("new"), exportedIds(times.get(2)));
+        assertEquals(List.of(), exportedIds(Long.MAX_VALUE));
+    }
+
+    private List<String> exportedIds(long sinceMillis) {
+        List<String> ids = new ArrayList<>();
+        try (ShardExport export = source.shard.machine.export(0, sinceMillis)) {
+            for (ExportChunk chunk = export.next(1); !chunk.hasEnd(); chunk = export.next(1)) {
+                chunk.getIdsList().forEach(id -> ids.add(id.getId().toStringUtf8()));
+            }
+        }
+        return ids;
+    }
+
+    @Test
+    void aMalformedIdNeverReachesApply() {
+        ImportBatch.Builder batch = ImportBatch.newBuilder();
+        RememberedId.Builder id = batch.addIdsBuilder().setChannel(ROOM).setSerial(1);
+        assertTrue(ImportEntries.refusal(batch.build(), 0).isPresent());
+        id.setId(ByteString.copyFromUtf8("a"));
+        assertTrue(ImportEntries.refusal(batch.build(), 0).isEmpty());
+        id.setSerial(-1);
+        assertTrue(ImportEntries.refusal(batch.build(), 0).isPresent());
+    }
+
+    @Test
     void anIncrementHoldsOnlyNewMessagesAndItsGapsRemoveOldOnes() {
         List<ExportChunk> full = source.publish("kept", "secret").export(0);
         source.remove(range(2, 2));
@@ -85,7 +123,7 @@ final class RestoreTest {
     void anExportThatFindsAValueErasedIncludesItsSuccessor() {
         source.shard.publish(TestShard.bodies(keyed("k", "old")));
         List<ExportChunk> chunks = new ArrayList<>();
-        try (ShardExport export = source.shard.machine.export(0)) {
+        try (ShardExport export = source.shard.machine.export(0, 0)) {
             source.shard.publish(TestShard.bodies(keyed("k", "new")));
             source.erase(source.shard.now);
             do {
@@ -200,14 +238,14 @@ final class RestoreTest {
     @Test
     void exportsAreLimitedAndEndWithTheirReplica() {
         ShardMachine machine = source.shard.machine;
-        machine.export(0).close();
-        List<ShardExport> open = Stream.generate(() -> machine.export(0))
+        machine.export(0, 0).close();
+        List<ShardExport> open = Stream.generate(() -> machine.export(0, 0))
                 .limit(OpenExports.OPEN_MAX)
                 .toList();
 
         assertEquals(
                 Reason.REASON_OVERLOADED,
-                assertThrows(ReplicationException.class, () -> machine.export(0))
+                assertThrows(ReplicationException.class, () -> machine.export(0, 0))
                         .error()
                         .getReason());
         machine.close();

@@ -244,7 +244,7 @@ final class DeletionWorld implements TimeSource {
     /** Exports the leader while it goes on, then continues the schedule in a new shard that imports the export. */
     private void restore() throws IOException {
         List<ExportChunk> chunks = new ArrayList<>();
-        try (ShardExport export = leader().machine.export(0)) {
+        try (ShardExport export = leader().machine.export(0, 0)) {
             do {
                 chunks.add(export.next(200 + random.nextInt(2_000)));
                 if (chunks.size() < 12) {

@@ -45,6 +45,7 @@ final class NamespaceImport {
                 losses.findNeverCopied(shard);
             }
             mergeRuns(losses);
+            copyIds(RecentIds.at(plan.expiredMillis(), plan.spec(), untilMillis));
             targets.finish(copyChannels());
             report(0);
             return messages;
@@ -70,6 +71,15 @@ final class NamespaceImport {
             if (sources.get(shard).hasRun()) {
                 next.add(shard);
             }
+        }
+    }
+
+    private void copyIds(RecentIds recent) {
+        for (RestorePlan.Shard shard : plan.shards()) {
+            recent.read(shard.files(), ids -> {
+                ids.forEach(targets::add);
+                report(0);
+            });
         }
     }
 

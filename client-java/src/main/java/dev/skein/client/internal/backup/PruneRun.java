@@ -12,6 +12,7 @@ import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
 import dev.skein.client.internal.backup.format.Storage;
+import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.ShardRecord;
@@ -140,8 +141,7 @@ public final class PruneRun {
             List<ShardFile> chain = RestorePlan.chain(
                     files.stream().map(each -> each.get(number)).toList(), files.size() - 1);
             BackupFile target = base.shardFile(name, shard);
-            ShardRecord record = mergeShard(
-                    chain, target, last.manifest().getTimeMs(), BackupRun.chunkBytes(merged.getShardsCount()));
+            ShardRecord record = mergeShard(chain, target, last.manifest().getTimeMs(), merged.getSpec());
             // This is about to become the only copy.
             new ShardFile(target, record).checkBlocks();
             merged.setShards(shard, record);
@@ -149,7 +149,8 @@ public final class PruneRun {
         return merged.build();
     }
 
-    private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, int chunkBytes) {
+    private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, NamespaceSpec spec) {
+        int chunkBytes = BackupRun.chunkBytes(spec.getShards());
         ShardFile last = chain.get(chain.size() - 1);
         RestorePlan.Shard plan = new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), Optional.empty());
         try (ShardFileWriter writer = ShardFileWriter.create(
@@ -165,6 +166,11 @@ public final class PruneRun {
             while (source.hasRun()) {
                 writer.write(nextChunk(source, chunkBytes));
             }
+            RecentIds.at(timeMillis, spec, Long.MAX_VALUE)
+                    .read(
+                            chain,
+                            ids -> writer.write(
+                                    ExportChunk.newBuilder().addAllIds(ids).build()));
             Optional<ShardRecord> record = Optional.empty();
             while (channels.hasNext()) {
                 record = writer.write(channels.next());

@@ -115,10 +115,10 @@ final class RestoreRun {
                 .build();
     }
 
-    /** Covers all that decides which records are sent. A release that numbers them differently must change the 2. */
+    /** Covers all that decides which records are sent. A release that numbers them differently must change the 3. */
     private String restoreId(Catalog catalog, RestorePlan plan, int shards) {
         List<Object> inputs = List.of(
-                2,
+                3,
                 catalog.getBackupId(),
                 catalog.getIncrements(),
                 catalog.getManifest().getChecksum() ^ catalog.getBaseManifest().getChecksum(),

@@ -69,7 +69,13 @@ final class ShardCopy {
     }
 
     private ExportRequest nextRequest() {
-        ExportRequest.Builder request = shard.toBuilder();
+        boolean full = writer != null && writer.header().getAfterIndex() == 0;
+        ExportRequest.Builder request = shard.toBuilder()
+                .setIdsSinceMs(
+                        full
+                                ? 0
+                                : previous.map(last -> last.record().getTimeMs())
+                                        .orElse(0L));
         if (writer != null) {
             request.setAfterEpoch(writer.header().getEpoch()).setAfterIndex(writer.throughIndex());
         } else {

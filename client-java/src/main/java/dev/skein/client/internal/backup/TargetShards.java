@@ -6,6 +6,7 @@ import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.proto.replication.v1.ShardSummary;
 import dev.skein.wire.ChannelHash;
 import java.util.ArrayDeque;
@@ -72,6 +73,16 @@ final class TargetShards {
                     ? run
                     : run.toBuilder().setChannel(channel).build();
             shard.batch.addRuns(renamed);
+            added(shard, renamed.getSerializedSize());
+        }
+    }
+
+    void add(RememberedId id) {
+        String channel = rename(id.getChannel());
+        Shard shard = shardOf(channel);
+        if (++position > shard.sent) {
+            RememberedId renamed = id.toBuilder().setChannel(channel).build();
+            shard.batch.addIds(renamed);
             added(shard, renamed.getSerializedSize());
         }
     }

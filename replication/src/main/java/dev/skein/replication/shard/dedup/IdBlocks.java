@@ -178,7 +178,7 @@ public final class IdBlocks {
         return new StateBrokenException("block " + block + " of message ids is missing");
     }
 
-    private static List<Original> decode(byte[] row) {
+    static List<Original> decode(byte[] row) {
         List<Original> ids = new ArrayList<>();
         long shardSerial = 0;
         long timeMillis = 0;
@@ -192,11 +192,11 @@ public final class IdBlocks {
         return ids;
     }
 
-    private static long newestMillis(List<Original> block) {
+    static long newestMillis(List<Original> block) {
         return block.stream().mapToLong(Original::timeMillis).max().orElse(0);
     }
 
-    private static byte[] key(long number) {
+    static byte[] key(long number) {
         return Keys.numbered(Keys.ID_BLOCKS, number);
     }
 

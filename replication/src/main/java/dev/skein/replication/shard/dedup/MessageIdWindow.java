@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.Receipt;
+import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
@@ -114,6 +115,15 @@ public final class MessageIdWindow {
             blocks.add(new IdBlocks.Original(new ByteRange(key, 0, key.length), serial, shardSerial, timeMillis));
         } else {
             rows.remember(channel, id, new LegacyIdRows.Original(serial, shardSerial, timeMillis));
+        }
+    }
+
+    /** Takes an id from a backup, unless a restored message has brought it or it has left the window. */
+    public void restore(RememberedId id) {
+        ChannelKey channel = ChannelKey.of(id.getChannel());
+        if (covers(id.getTimeMs()) && find(channel, id.getId()) == null) {
+            remember(channel, id.getId(), id.getSerial(), progress.shardSerial, id.getTimeMs());
+            progress.digest.add(id.getSerial());
         }
     }
 

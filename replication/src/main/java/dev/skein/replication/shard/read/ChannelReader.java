@@ -160,8 +160,8 @@ public final class ChannelReader {
     }
 
     /** See {@link dev.skein.replication.ShardReplica#export}. */
-    public ShardExport export(long afterIndex) {
-        return new ExportReader(() -> guard.view(store), entries, time, afterIndex);
+    public ShardExport export(long afterIndex, long idsSinceMillis) {
+        return new ExportReader(() -> guard.view(store), entries, time, afterIndex, idsSinceMillis);
     }
 
     /** Reads the same state in log order. */

@@ -17,6 +17,7 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.dedup.IdExport;
 import dev.skein.replication.shard.room.RoomRows;
 import dev.skein.replication.shard.row.Ancestor;
 import dev.skein.replication.shard.row.ErasedBody;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exports a shard: its entries in log order, then its channels, all from one view of the state.
+ * Exports a shard: its entries in log order, then its message ids and channels, all from one view of the state.
  *
  * <p>The log is not part of the view. If it has meanwhile released or erased a message that the view still shows, the
  * export moves on to a fresh view and ends at that one's index. What was sent stays valid, because the channels are
@@ -50,12 +51,14 @@ final class ExportReader implements ShardExport {
     private final StoredEntries entries;
     private final TimeSource time;
     private final long epoch;
+    private final long idsSinceMillis;
 
     private StoreView view;
     private Progress progress;
     private IndexedRuns index;
     private long throughIndex;
     private boolean closed;
+    private @Nullable IdExport ids;
 
     private byte[] nextHead = Keys.start(Keys.HEADS);
 
@@ -65,7 +68,9 @@ final class ExportReader implements ShardExport {
     /** After whom its participants continue, once its gaps are done; null if none remain. */
     private @Nullable String lastParticipant;
 
-    ExportReader(Supplier<StoreView> views, StoredEntries entries, TimeSource time, long afterIndex) {
+    ExportReader(
+            Supplier<StoreView> views, StoredEntries entries, TimeSource time, long afterIndex, long idsSinceMillis) {
+        this.idsSinceMillis = idsSinceMillis;
         this.views = views;
         this.entries = entries;
         this.time = time;
@@ -93,7 +98,7 @@ final class ExportReader implements ShardExport {
         ExportChunk.Builder chunk = ExportChunk.newBuilder().setEpoch(epoch);
         if (throughIndex < progress.index) {
             addRuns(chunk, bytesMax);
-        } else if (addChannels(chunk, bytesMax)) {
+        } else if (!ids().addTo(chunk, bytesMax) && addChannels(chunk, bytesMax)) {
             chunk.setEnd(summary());
         }
         return chunk.setThroughIndex(throughIndex)
@@ -214,6 +219,14 @@ final class ExportReader implements ShardExport {
         view = fresh;
         progress = now;
         index = new IndexedRuns(fresh);
+    }
+
+    /** Call it after the last run, when the view no longer changes. */
+    private IdExport ids() {
+        if (ids == null) {
+            ids = new IdExport(view, idsSinceMillis, progress.logTime - progress.policy.getDedupWindowMs());
+        }
+        return ids;
     }
 
     /** Returns whether it has added the last channel. */

@@ -253,6 +253,24 @@ public final class Keys {
         return key;
     }
 
+    /** Channel of a {@link #spilledId} key. */
+    public static String idChannel(ByteString key) {
+        return key.substring(1, nameEnd(key)).toStringUtf8();
+    }
+
+    /** Message id of a {@link #spilledId} key. */
+    public static ByteString id(ByteString key) {
+        return key.substring(nameEnd(key) + 1);
+    }
+
+    private static int nameEnd(ByteString key) {
+        int at = 1;
+        while (key.byteAt(at) != NAME_END) {
+            at++;
+        }
+        return at;
+    }
+
     public static byte[] consumerDefinitions() {
         return start(CONSUMERS);
     }

@@ -79,9 +79,10 @@ final class LocalChunks implements ChunkSource {
         }
         // Every channel has the shard's epoch, whether or not it exists.
         epoch = replica.extent(request.getNamespace() + ":any").epoch();
-        long afterIndex = epoch == request.getAfterEpoch() ? request.getAfterIndex() : 0;
-
-        return replica.export(afterIndex);
+        boolean continues = epoch == request.getAfterEpoch();
+        long idsSinceMillis = continues ? request.getIdsSinceMs() : 0;
+        return replica.export(
+                continues ? request.getAfterIndex() : 0, request.hasIdsSinceMs() ? idsSinceMillis : Long.MAX_VALUE);
     }
 
     private synchronized void release() {

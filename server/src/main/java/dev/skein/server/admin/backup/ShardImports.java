@@ -12,6 +12,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
@@ -83,9 +84,11 @@ final class ShardImports {
     private static void check(ImportRequest request, Namespace namespace) {
         ImportBatch batch = request.getBatch();
 
-        Stream.concat(
+        Stream.of(
                         batch.getRunsList().stream().map(MessageRun::getChannel),
+                        batch.getIdsList().stream().map(RememberedId::getChannel),
                         batch.getChannelsList().stream().map(ChannelState::getChannel))
+                .flatMap(channels -> channels)
                 .distinct()
                 .forEach(channel -> checkChannel(channel, request, namespace));
     }

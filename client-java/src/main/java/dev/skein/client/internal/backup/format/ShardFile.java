@@ -38,12 +38,17 @@ public record ShardFile(BackupFile path, ShardRecord record) {
 
     /** Opens the chunks with runs. */
     public ShardFileReader runs() {
-        return new ShardFileReader(this, false);
+        return new ShardFileReader(this, ShardFileReader.Section.RUNS);
+    }
+
+    /** Opens the chunks with message ids. */
+    public ShardFileReader ids() {
+        return new ShardFileReader(this, ShardFileReader.Section.IDS);
     }
 
     /** Opens the chunks with channels. The last chunk has the shard's summary. */
     public ShardFileReader channels() {
-        return new ShardFileReader(this, true);
+        return new ShardFileReader(this, ShardFileReader.Section.CHANNELS);
     }
 
     /** Reads the channel records in the order of their names, and returns the shard's summary. */

@@ -1,19 +1,32 @@
 package dev.skein.client.internal.backup.format;
 
+import dev.skein.proto.backup.v1.FileDigest;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
 
-/** Reads either the runs or the channels of a shard file, chunk by chunk. */
+/** Reads one section of a shard file, chunk by chunk. */
 public final class ShardFileReader implements AutoCloseable {
+
+    /** In the order of the file. */
+    enum Section {
+        RUNS,
+        IDS,
+        CHANNELS
+    }
 
     private final BlockReader blocks;
     private final long end;
 
-    ShardFileReader(ShardFile file, boolean channels) {
+    ShardFileReader(ShardFile file, Section section) {
         ShardRecord record = file.record();
         blocks = BlockReader.open(file.path(), record.getFile());
-        end = (channels ? record.getFile() : record.getBeforeChannels()).getBytes();
+        FileDigest afterIds = record.hasAfterIds() ? record.getAfterIds() : record.getBeforeChannels();
+        end = switch (section) {
+            case RUNS -> record.getBeforeChannels().getBytes();
+            case IDS -> afterIds.getBytes();
+            case CHANNELS -> record.getFile().getBytes();
+        };
         try {
             if (!blocks.read(ShardHeader.parser()).equals(record.getHeader())) {
                 throw blocks.damaged("the file belongs to another shard or increment");
@@ -22,8 +35,8 @@ public final class ShardFileReader implements AutoCloseable {
             blocks.close();
             throw failed;
         }
-        if (channels) {
-            blocks.skipTo(record.getBeforeChannels());
+        if (section != Section.RUNS) {
+            blocks.skipTo(section == Section.IDS ? record.getBeforeChannels() : afterIds);
         }
     }
 

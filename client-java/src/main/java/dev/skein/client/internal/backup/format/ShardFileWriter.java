@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Writes a shard file. The file is its own record of progress: after an interruption, its intact chunks of runs are
- * kept. Channels are written again, because they must be those of the moment at which the runs end.
+ * kept. Ids and channels are written again, because they must be those of the moment at which the runs end.
  */
 public final class ShardFileWriter implements AutoCloseable {
 
@@ -90,6 +90,10 @@ public final class ShardFileWriter implements AutoCloseable {
             blocks.write(chunk.toBuilder().clearChannels().clearEnd().build());
             count(record, chunk, blocks.digest());
         }
+        if (chunk.getIdsCount() > 0) {
+            blocks.write(chunk);
+            record.setAfterIds(blocks.digest());
+        }
         if (chunk.getChannelsCount() > 0 || chunk.hasEnd()) {
             blocks.write(chunk.toBuilder().clearRuns().build());
         }
@@ -106,7 +110,7 @@ public final class ShardFileWriter implements AutoCloseable {
 
     /** Prepares for a new export after a broken one. */
     public void discardChannels() {
-        blocks.truncate(record.getBeforeChannels());
+        blocks.truncate(record.clearAfterIds().getBeforeChannels());
     }
 
     @Override

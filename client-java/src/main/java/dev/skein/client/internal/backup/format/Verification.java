@@ -58,6 +58,7 @@ public final class Verification {
             for (ShardFile file : increment.files(namespace)) {
                 checkContinuity(file);
                 checkRuns(file);
+                checkIds(file);
                 checkChannels(file);
                 fileBytesDone += file.record().getFile().getBytes();
             }
@@ -99,6 +100,14 @@ public final class Verification {
             }
         } catch (InvalidProtocolBufferException undecodable) {
             throw file.damaged("a message of " + run.getChannel() + " cannot be decoded");
+        }
+    }
+
+    private void checkIds(ShardFile file) {
+        try (ShardFileReader reader = file.ids()) {
+            while (reader.hasNext()) {
+                report(reader, reader.next());
+            }
         }
     }
 

@@ -1,0 +1,80 @@
+package dev.skein.systemtests.backup;
+
+import static dev.skein.client.BlockingClient.await;
+import static dev.skein.core.testing.Eventually.eventually;
+import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Receipt;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.BackupReport;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import dev.skein.systemtests.cluster.RunningCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One node for all tests of a class, and a backup directory for each test. Each test has namespaces of its own. */
+abstract class SingleNodeBackups {
+
+    static final RestoreOptions RESTORE = RestoreOptions.defaults();
+
+    static SkeinClient client;
+    private static RunningCluster cluster;
+
+    @TempDir
+    Path backup;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
+        cluster = aCluster().withRegions("eu").withShards(1).start(data);
+        client = SkeinClient.builder()
+                .endpoints(cluster.server(cluster.nodes().get(0)).clientAddress())
+                .requestTimeout(Duration.ofSeconds(60))
+                .publishTimeout(Duration.ofSeconds(60))
+                .build();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    static void createNamespace(NamespaceSpec spec) {
+        await(client.admin().createNamespace(spec));
+    }
+
+    static Receipt publish(String channel, OutgoingMessage message) {
+        return client.blocking().publish(channel, message);
+    }
+
+    static Receipt publish(String channel, String text) {
+        return publish(channel, OutgoingMessage.of(text));
+    }
+
+    /** A time after all that has happened, and before all that follows. */
+    static Instant moment() {
+        Instant time = Instant.now().plusMillis(5);
+        eventually(() -> assertTrue(Instant.now().isAfter(time.plusMillis(5))));
+        return time;
+    }
+
+    BackupReport.Namespace create(String namespace) {
+        return await(client.backups().create(backup, BackupOptions.defaults().withNamespace(namespace)))
+                .namespaces()
+                .get(0);
+    }
+
+    RestoreReport restore(RestoreOptions options) {
+        return await(client.backups().restore(backup, options));
+    }
+}
