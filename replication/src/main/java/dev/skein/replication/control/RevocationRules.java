@@ -8,6 +8,7 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.control.ControlMachine.Refusal;
 import dev.skein.replication.control.revocation.RevocationEdit;
+import dev.skein.wire.Authors;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the commands that revoke credentials. Each may be applied twice without harm. Stateless. */
@@ -23,6 +24,9 @@ public final class RevocationRules {
         long expires = wanted.getExpiresMs();
         if (!wanted.getKeyId().isEmpty()) {
             return Checks.text("key_id", "set", "a token id or a subject; RevokeKey revokes an API key");
+        }
+        if (!wanted.getErasedUser().isEmpty()) {
+            return Checks.text("erased_user", "set", "a token id or a subject; EraseUser erases a user");
         }
         if (wanted.getBeforeMs() < 0) {
             return Checks.text("before_ms", Long.toUnsignedString(wanted.getBeforeMs()), "at most 2^63 - 1");
@@ -69,12 +73,21 @@ public final class RevocationRules {
             if (AccessRules.isKeyId(each.getKeyId())) {
                 AccessRules.revokeKey(next, each.getKeyId());
                 edit.add(TokenRevocation.newBuilder().setKeyId(each.getKeyId()).build());
+            } else if (isErasure(each) && FeatureGate.level(next) >= FeatureLevel.IDENTITY) {
+                edit.add(TokenRevocation.newBuilder()
+                        .setErasedUser(each.getErasedUser())
+                        .setBeforeMs(each.getBeforeMs())
+                        .build());
             } else {
                 ControlMachine.refuseIf(problem(each));
                 edit.add(each);
             }
         }
         store(next, edit);
+    }
+
+    private static boolean isErasure(TokenRevocation entry) {
+        return entry.getErasedUser().length() == 2 * Authors.HASH_BYTES && entry.getBeforeMs() >= 0;
     }
 
     static void hold(ControlState.Builder next, ControlCommand command) {

@@ -18,6 +18,7 @@ import dev.skein.proto.replication.v1.NetworkState;
 import dev.skein.proto.replication.v1.RevocationTable;
 import dev.skein.replication.control.revocation.RevocationEdit;
 import dev.skein.replication.control.revocation.Revocations;
+import dev.skein.wire.Authors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -142,6 +143,29 @@ class RevocationRulesTest {
 
         assertEquals(Set.of("old", "ann"), namesAfter(0));
         assertEquals(0, machine.state().getTokenRevocationsCount());
+    }
+
+    @Test
+    void anErasedUserIsKeptForEverFromLevelEightOnAndIsNoTokenRevocation() {
+        ControlCommand.Builder erasure = ControlCommand.newBuilder();
+        erasure.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash("ann"));
+        assertNotNull(apply(erasure));
+        machine.load(machine.state().toBuilder()
+                .setFeatureLevel(FeatureLevel.IDENTITY)
+                .build());
+
+        assertNull(apply(erasure));
+        now += DAY;
+        assertNull(apply(erasure));
+
+        Revocations.Listing listing = Revocations.list(machine.state(), 0, now + 3_650 * DAY);
+        assertEquals(
+                List.of(now),
+                listing.ofErasedUsers().stream()
+                        .map(TokenRevocation::getBeforeMs)
+                        .toList());
+        assertEquals(List.of(), listing.ofCredentials());
+        assertNotNull(revoke(user("ann").setErasedUser(Authors.hash("ann"))));
     }
 
     @Test

@@ -75,6 +75,9 @@ final class CredentialCopy {
                 portions(page.getRevocationsList(), size)
                         .forEach(some -> calls.importKeys(
                                 Keys.newBuilder().addAllRevocations(some).build()));
+                portions(page.getErasedUsersList(), REVOCATIONS_PER_CALL)
+                        .forEach(some -> calls.importKeys(
+                                Keys.newBuilder().addAllErasedUsers(some).build()));
             });
         } catch (SkeinException failed) {
             tolerateDenial(failed);

@@ -84,8 +84,8 @@ public final class RevocationEdit {
     /** Copies only the fields that apply, so that a caller's unknown fields take no space. */
     private TokenRevocation.Builder dated(TokenRevocation wanted) {
         TokenRevocation.Builder entry = TokenRevocation.newBuilder();
+        long before = wanted.getBeforeMs() == 0 ? nowMs : wanted.getBeforeMs();
         if (!wanted.getSubject().isEmpty()) {
-            long before = wanted.getBeforeMs() == 0 ? nowMs : wanted.getBeforeMs();
             return entry.setSubject(wanted.getSubject()).setBeforeMs(before).setUntilMs(after(before, KEPT_MS));
         }
         if (!wanted.getTokenId().isEmpty()) {
@@ -93,6 +93,11 @@ public final class RevocationEdit {
             return entry.setTokenId(wanted.getTokenId())
                     .setExpiresMs(expires)
                     .setUntilMs(after(expires, expires == 0 ? KEPT_MS : AFTER_EXPIRY_MS));
+        }
+        if (!wanted.getErasedUser().isEmpty()) {
+            return entry.setErasedUser(wanted.getErasedUser())
+                    .setBeforeMs(before)
+                    .setUntilMs(Long.MAX_VALUE);
         }
         return entry.setKeyId(wanted.getKeyId()).setUntilMs(Long.MAX_VALUE);
     }
@@ -108,13 +113,14 @@ public final class RevocationEdit {
     }
 
     private int bucketOf(TokenRevocation entry) {
-        String name = entry.getTokenId() + entry.getSubject();
+        String name = entry.getTokenId() + entry.getSubject() + entry.getErasedUser();
         return Revocations.bucketOf(table, name.isEmpty() ? entry.getKeyId() : name);
     }
 
     private static boolean isSame(TokenRevocation one, TokenRevocation other) {
         return one.getTokenId().equals(other.getTokenId())
                 && one.getSubject().equals(other.getSubject())
-                && one.getKeyId().equals(other.getKeyId());
+                && one.getKeyId().equals(other.getKeyId())
+                && one.getErasedUser().equals(other.getErasedUser());
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revoked token ids, users and API keys of one control state. Immutable.
+ * The revoked token ids, users and API keys of one control state, and its erased users. Immutable.
  *
  * <p>The table has two levels, and consecutive states share every page and bucket that did not change. A revocation
  * therefore copies 512 references and one bucket. A lookup parses one bucket: 15 entries in a table of a million.
@@ -101,10 +101,23 @@ public final class Revocations {
     /** @param next where the listing continues; 0 at its end */
     public record Listing(List<TokenRevocation> revocations, int next) {
 
-        /** Without the revoked API keys. */
+        /** Without the revoked API keys and the erased users. */
         public List<TokenRevocation> ofTokens() {
-            return revocations.stream()
+            return ofCredentials().stream()
                     .filter(each -> each.getKeyId().isEmpty())
+                    .toList();
+        }
+
+        /** Without the erased users. */
+        public List<TokenRevocation> ofCredentials() {
+            return revocations.stream()
+                    .filter(each -> each.getErasedUser().isEmpty())
+                    .toList();
+        }
+
+        public List<TokenRevocation> ofErasedUsers() {
+            return revocations.stream()
+                    .filter(each -> !each.getErasedUser().isEmpty())
                     .toList();
         }
     }

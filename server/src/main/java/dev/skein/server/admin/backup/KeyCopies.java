@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Copies API keys and token revocations out of the control state, and into it. Thread-safe. */
+/** Copies API keys, token revocations and erased users out of the control state, and into it. Thread-safe. */
 final class KeyCopies {
 
     private static final int RECORDS_PER_CALL_MAX = 64;
@@ -53,8 +53,10 @@ final class KeyCopies {
                 "paged",
                 false,
                 "true, because the revocations exceed one response; upgrade the client");
-        Keys.Builder keys =
-                Keys.newBuilder().addAllRevocations(request.getPaged() ? listing.revocations() : listing.ofTokens());
+        Keys.Builder keys = Keys.newBuilder()
+                .addAllRevocations(request.getPaged() ? listing.ofCredentials() : listing.ofTokens())
+                .addAllErasedUsers(listing.ofErasedUsers())
+                .setRecordsErasures(FeatureGate.level(state) >= FeatureLevel.IDENTITY);
         if (request.getPage() == 0) {
             for (StoredKey key : state.getKeysList()) {
                 keys.addKeysBuilder()
@@ -95,6 +97,9 @@ final class KeyCopies {
             commands.add(revocation(needed));
         } else {
             needed.forEach(each -> commands.add(revocation(each)));
+        }
+        if (keys.getErasedUsersCount() > 0 && FeatureGate.level(state) >= FeatureLevel.IDENTITY) {
+            commands.add(revocation(keys.getErasedUsersList()));
         }
         return CompletableFuture.allOf(commands.stream().map(control::propose).toArray(CompletableFuture[]::new))
                 .thenApply(done -> response);

@@ -32,6 +32,7 @@ import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.Reply;
+import dev.skein.wire.Authors;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Comparator;
@@ -59,7 +60,7 @@ public final class UserErasure {
             "edits that the user made as a moderator, until their messages are deleted",
             "namespaces deleted in the last 10 minutes, which nodes erase by themselves",
             "descriptions of rooms that the user wrote",
-            "channel names, message ids, and hashes of the name and of reactions in the index",
+            "channel names, message ids, and hashes of the name and of reactions",
             "the name in the audit log, the list of revoked tokens and the nodes' own log output",
             "the disks of removed nodes, and blocks that the file system or the device has freed");
 
@@ -186,7 +187,7 @@ public final class UserErasure {
         Namespace namespace = enterNamespace();
         if (namespace == null) {
             cursor.clearNamespace().setTicket(ThreadLocalRandom.current().nextLong() | 1);
-            return CompletableFuture.completedFuture(progress(0).build());
+            return recordErasure().thenApply(done -> progress(0).build());
         }
         return advance(namespace)
                 .thenComposeAsync(
@@ -194,6 +195,16 @@ public final class UserErasure {
                                 ? search()
                                 : CompletableFuture.completedFuture(progress(0).build()),
                         parts.messaging.loops().of(0)::execute);
+    }
+
+    /** Backups copy the record, so that restoring an earlier state does not bring the user back. */
+    private CompletableFuture<Void> recordErasure() {
+        if (FeatureGate.level(parts.messaging.parts().replication().control()) < FeatureLevel.IDENTITY) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ControlCommand.Builder command = ControlCommand.newBuilder();
+        command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(user));
+        return parts.control.propose(command);
     }
 
     private CompletableFuture<?> advance(Namespace namespace) {

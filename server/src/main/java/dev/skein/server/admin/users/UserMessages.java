@@ -8,7 +8,6 @@ import dev.skein.proto.admin.v1.DeleteMessagesResponse;
 import dev.skein.proto.admin.v1.SerialRange;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
-import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.PatternEvent;
 import dev.skein.proto.client.v1.PatternEvents;
 import dev.skein.proto.client.v1.PatternPosition;
@@ -121,7 +120,7 @@ record UserMessages(MessagingServices messaging, String user) {
         for (PatternEvent event : events(page)) {
             StoredMessage message = event.getMessage();
             scanned += event.hasMessage() ? 1 : 0;
-            if (isErased(message.getBody()) && found.add(event) && found.size() == FOUND_MAX) {
+            if (Authors.erasedWith(message.getBody()).contains(user) && found.add(event) && found.size() == FOUND_MAX) {
                 return new Found(
                         found,
                         scanned,
@@ -133,13 +132,6 @@ record UserMessages(MessagingServices messaging, String user) {
             }
         }
         return new Found(found, scanned, page.getThrough());
-    }
-
-    /** Removing a moderator's edit would bring back what it has replaced. */
-    private boolean isErased(MessageBody body) {
-        return (Authors.user(body).equals(user)
-                        || body.getChange().getRoom().getUser().equals(user))
-                && !(body.getChange().getModerator() && body.getChange().getKind() == ChangeKind.CHANGE_KIND_EDIT);
     }
 
     /** A change also takes the message off the screens that show it. False if it was refused, for whatever reason. */
