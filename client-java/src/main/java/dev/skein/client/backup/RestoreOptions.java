@@ -58,7 +58,7 @@ public final class RestoreOptions {
 
     /**
      * Together with {@link #withUntil}: ignores the removals that increments after that time record. This brings back
-     * deleted, purged and superseded messages, and the earlier namespace of a reused name.
+     * deleted, purged and superseded messages, and the earlier namespace of a reused name. Erased users stay erased.
      */
     public RestoreOptions withUndoRemovals(boolean undone) {
         return with(copy -> copy.undoRemovals = undone);

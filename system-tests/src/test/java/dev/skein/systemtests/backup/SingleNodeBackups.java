@@ -5,8 +5,14 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.Change;
+import dev.skein.client.FoldedMessage;
+import dev.skein.client.FoldedQuery;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Participant;
+import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Receipt;
+import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.backup.BackupOptions;
@@ -18,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +66,32 @@ abstract class SingleNodeBackups {
 
     static Receipt publish(String channel, String text) {
         return publish(channel, OutgoingMessage.of(text));
+    }
+
+    /** Returns the message's serial. */
+    static long write(String channel, String user, String text) {
+        return publish(channel, OutgoingMessage.of(text).withUser(user)).serial();
+    }
+
+    static void change(String channel, String user, Change change) {
+        publish(channel, OutgoingMessage.ofChange(change).withUser(user));
+    }
+
+    /** In the name of ann. */
+    static void changeRoom(String channel, RoomChange... changes) {
+        for (RoomChange change : changes) {
+            await(client.rooms().forUser("ann").change(channel, change));
+        }
+    }
+
+    static List<FoldedMessage> folded(String channel) {
+        return await(client.foldedHistory(FoldedQuery.newest(channel))).messages();
+    }
+
+    static List<String> users(ParticipantQuery query) {
+        return await(client.rooms().participants(query)).participants().stream()
+                .map(Participant::user)
+                .toList();
     }
 
     /** A time after all that has happened, and before all that follows. */

@@ -2,7 +2,6 @@ package dev.skein.client.internal.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.MessageBody;
@@ -32,10 +31,6 @@ final class EarlierValues {
 
     private record Key(String channel, String key) {}
 
-    private interface RunConsumer {
-        void accept(MessageRun run) throws InvalidProtocolBufferException;
-    }
-
     private final Map<String, NavigableSet<Long>> serials = new HashMap<>();
 
     /** @param removals the tables of the plan's removal sources */
@@ -49,7 +44,7 @@ final class EarlierValues {
     /** For a namespace that compacts its rooms. It reads all files once more. */
     void addMarkers(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
         EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
-        plan.files().forEach(file -> forEachRun(file, markers::add));
+        plan.files().forEach(file -> file.forEachRun(markers::add));
     }
 
     private void keep(String channel, long serial) {
@@ -112,25 +107,13 @@ final class EarlierValues {
         int settledFiles = plan.settledFiles();
         for (int i = 0; i <= settledFiles && i < plan.files().size(); i++) {
             List<RemovalTable> before = i < settledFiles ? settled : List.of();
-            forEachRun(plan.files().get(i), run -> {
+            plan.files().get(i).forEachRun(run -> {
                 if (run.getTimeMs() <= untilMillis) {
                     update(values, run, before, removals);
                 }
             });
         }
         return values;
-    }
-
-    private static void forEachRun(ShardFile file, RunConsumer consumer) {
-        try (ShardFileReader runs = file.runs()) {
-            while (runs.hasNext()) {
-                for (MessageRun run : runs.next().getRunsList()) {
-                    consumer.accept(run);
-                }
-            }
-        } catch (InvalidProtocolBufferException undecodable) {
-            throw file.damaged("a message cannot be decoded");
-        }
     }
 
     private static void update(

@@ -21,6 +21,7 @@ final class NamespaceImport {
     private final long fileBytesTotal;
     private final TargetShards targets;
     private final List<SourceShard> sources = new ArrayList<>();
+    private final List<RestoredRooms> rooms = new ArrayList<>();
     private long messages;
     private long messagesReported;
     private long bytesReported;
@@ -34,11 +35,14 @@ final class NamespaceImport {
     }
 
     /** Returns the number of messages that the namespace has been given. */
-    long run(long untilMillis, RestoreLosses losses) {
+    long run(long untilMillis, ErasedUsers erased, RestoreLosses losses) {
         try {
             for (RestorePlan.Shard shard : plan.shards()) {
                 SourceShard source = new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report);
                 sources.add(source);
+                LateChanges late = new LateChanges(shard, untilMillis);
+                source.withhold(new WithheldMessages(shard, untilMillis, erased, late, losses));
+                rooms.add(new RestoredRooms(shard, erased, late));
                 if (plan.spec().getRooms().hasCompactAfterMs()) {
                     source.keepEarlierMarkers();
                 }
@@ -95,7 +99,7 @@ final class NamespaceImport {
             report(0);
         }
         if (plan.spec().getRooms().getParticipants()) {
-            plan.shards().forEach(shard -> RestoredRooms.forEach(shard, targets::add));
+            rooms.forEach(shard -> shard.forEach(targets::add));
         }
         return merged.addAllEpochs(newestFirst(lineages)).build();
     }

@@ -152,7 +152,8 @@ public final class PruneRun {
     private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, NamespaceSpec spec) {
         int chunkBytes = BackupRun.chunkBytes(spec.getShards());
         ShardFile last = chain.get(chain.size() - 1);
-        RestorePlan.Shard plan = new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), Optional.empty());
+        RestorePlan.Shard plan =
+                new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), Optional.empty(), timeMillis);
         try (ShardFileWriter writer = ShardFileWriter.create(
                         target,
                         last.record().getHeader().toBuilder().clearAfterIndex().build());

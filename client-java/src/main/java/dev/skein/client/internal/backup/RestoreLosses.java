@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The messages that the restore of one namespace cannot keep. */
+/** The messages that the restore of one namespace cannot keep, or may have to delete again. */
 final class RestoreLosses {
 
     /** Earlier values of keys that stay removed because of a deletion. */
@@ -16,6 +16,12 @@ final class RestoreLosses {
 
     /** Restored messages whose time to live has passed since the backup. */
     final Shortfall expired = new Shortfall();
+
+    /** Messages of erased users, which stay removed. */
+    final Shortfall erased = new Shortfall();
+
+    /** Messages that come back although their deletion may lie before the restored time. */
+    final Shortfall deletedAtUnknownTime = new Shortfall();
 
     final long nowMillis;
 
@@ -66,7 +72,10 @@ final class RestoreLosses {
                         neverCopied.note(
                                 "messages around the restored time were superseded or deleted before a backup copied them, so keys may have an older value or none"),
                         withheld.note(
-                                "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"))
+                                "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"),
+                        erased.note("messages of erased users stay removed"),
+                        deletedAtUnknownTime.note("messages come back that were deleted between the two increments"
+                                + " around the restored time, perhaps before it"))
                 .flatMap(note -> note)
                 .toList();
     }

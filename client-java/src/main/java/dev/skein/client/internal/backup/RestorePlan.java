@@ -49,12 +49,14 @@ record RestorePlan(
      * @param settled the last of them that lies wholly within the restored time
      * @param removals the one whose channels say which messages of it and of earlier files are gone
      * @param recovery leads from the last of the files to the newest file of the shard, whose removals also apply
+     * @param removalsMillis the gaps of {@code removals} cover every deletion before this time; 0 without that file
      */
     record Shard(
             List<ShardFile> files,
             Optional<ShardFile> settled,
             Optional<ShardFile> removals,
-            Optional<EpochChange> recovery) {
+            Optional<EpochChange> recovery,
+            long removalsMillis) {
 
         /** How many of the files lie wholly within the restored time. */
         int settledFiles() {
@@ -72,6 +74,11 @@ record RestorePlan(
         /** Whether some of them were recorded after the restored time. */
         boolean hasLaterRemovals() {
             return recovery.isPresent() || !removals.equals(settled);
+        }
+
+        /** Whether the last file continues the settled one, and its removals do not apply. */
+        boolean undoesRemovals() {
+            return !hasLaterRemovals() && settled.isPresent() && settledFiles() < files.size();
         }
 
         ShardFile last() {
@@ -153,6 +160,7 @@ record RestorePlan(
             notes.add(name
                     + " was deleted and created again; the earlier namespace is restored only if removals are undone");
         }
+        List<Long> times = generation.stream().map(Version::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         for (int shard = 0; shard < version.files.size(); shard++) {
             List<ShardFile> files = new ArrayList<>();
@@ -161,7 +169,7 @@ record RestorePlan(
             }
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
-            shards.add(options.undoRemovals() ? asOf(files, until, note) : latest(files, until, note));
+            shards.add(options.undoRemovals() ? asOf(files, times, until, note) : latest(files, times, until, note));
         }
         return new RestorePlan(
                 version.record.getSpec(),
@@ -173,7 +181,7 @@ record RestorePlan(
     }
 
     /** The history that the shard had at the time, with every removal that the backup knows. */
-    private static Shard latest(List<ShardFile> all, long until, Consumer<String> note) {
+    private static Shard latest(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
         int newest = all.size() - 1;
         int last = newest;
         for (int i = newest; i > 0; i--) {
@@ -187,7 +195,8 @@ record RestorePlan(
                 files,
                 settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
                 Optional.of(all.get(last)),
-                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), all.get(newest))));
+                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), all.get(newest))),
+                times.get(last));
     }
 
     /** Whether a recovery lost messages after the restored time. If it lost none, the later files have them all. */
@@ -224,14 +233,19 @@ record RestorePlan(
     }
 
     /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
-    private static Shard asOf(List<ShardFile> all, long until, Consumer<String> note) {
+    private static Shard asOf(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
         int settled = lastSettled(all, until);
         boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
         if (!continued && settled + 1 < all.size()) {
             file.map(RestorePlan::beforeRecovery).ifPresent(note);
         }
-        return new Shard(chain(all, settled < 0 || continued ? settled + 1 : settled), file, file, Optional.empty());
+        return new Shard(
+                chain(all, settled < 0 || continued ? settled + 1 : settled),
+                file,
+                file,
+                Optional.empty(),
+                settled < 0 ? 0 : times.get(settled));
     }
 
     private static int lastSettled(List<ShardFile> files, long until) {

@@ -78,9 +78,14 @@ final class RestoreRun {
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
                 .sum();
+        ErasedUsers erased = new ErasedUsers(backup.lastIncrement());
+        if (options.undoRemovals() && !erased.isRecorded()) {
+            notes.add("users who were erased after the restored time come back, so erase them again: the last increment"
+                    + " was created below feature level 8, or without the permission admin");
+        }
         List<RestoreReport.Namespace> restored = new ArrayList<>();
         for (int i = 0; i < plans.size(); i++) {
-            restored.add(fill(plans.get(i), requests.get(i), fileBytes));
+            restored.add(fill(plans.get(i), requests.get(i), erased, fileBytes));
         }
         for (int i = 0; i < plans.size(); i++) {
             finish(plans.get(i), requests.get(i));
@@ -147,7 +152,8 @@ final class RestoreRun {
         }
     }
 
-    private RestoreReport.Namespace fill(RestorePlan plan, BeginRestoreRequest request, long fileBytes) {
+    private RestoreReport.Namespace fill(
+            RestorePlan plan, BeginRestoreRequest request, ErasedUsers erased, long fileBytes) {
         BeginRestoreResponse begun = calls.beginRestore(request);
         Namespace namespace = begun.getNamespace();
         NamespaceSpec spec = namespace.getSpec();
@@ -155,7 +161,7 @@ final class RestoreRun {
         long messages = namespace.getRestoring()
                 ? new NamespaceImport(
                                 plan, new TargetShards(calls, namespace, options.undoRemovals()), meter, fileBytes)
-                        .run(RestorePlan.untilMillis(options), losses)
+                        .run(RestorePlan.untilMillis(options), erased, losses)
                 : 0;
         notes.addAll(plan.notes());
         notes.addAll(losses.notes());

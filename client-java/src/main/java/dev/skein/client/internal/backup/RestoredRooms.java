@@ -4,16 +4,16 @@ import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.replication.v1.ChannelState;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Chooses the rooms and participants that a source shard restores. Like deletions, changes from after the restored time
  * hold, so that a restore lets no removed user back in. If removals are undone, a room is as the last increment before
- * that time has it.
+ * that time has it, except for what {@link LateChanges} have changed. Erased users stay out in any case.
  */
-final class RestoredRooms {
-
-    private RestoredRooms() {}
+record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late) {
 
     /** Passes on a record without its room. One that has only participants is left out. */
     static void withoutRoom(ChannelState channel, Consumer<ChannelState> target) {
@@ -22,34 +22,47 @@ final class RestoredRooms {
         }
     }
 
-    /** Passes on records that have only a room or its participants. */
-    static void forEach(RestorePlan.Shard plan, Consumer<ChannelState> target) {
+    /** Passes on records that have only a room or its participants. A shard keeps the first settings that it gets. */
+    void forEach(Consumer<ChannelState> target) {
         ShardFile newest = plan.recovery().map(EpochChange::after).orElse(plan.last());
         Set<String> earlier = new HashSet<>();
+        if (late.changesSettings()) {
+            copy(newest, late::changesSettings, (channel, user) -> false, target);
+        }
         if (!plan.hasLaterRemovals()) {
             plan.settled()
                     .filter(file -> !file.equals(newest))
-                    .ifPresent(file -> file.forEachChannel(channel -> {
-                        if (onlyRoom(channel, target)) {
-                            earlier.add(channel.getChannel());
-                        }
-                    }));
+                    .ifPresent(file -> copy(
+                            file, channel -> true, (channel, user) -> !late.changesParticipant(channel, user), part -> {
+                                earlier.add(part.getChannel());
+                                target.accept(part);
+                            }));
         }
-        newest.forEachChannel(channel -> {
-            if (!earlier.contains(channel.getChannel())) {
-                onlyRoom(channel, target);
-            }
-        });
+        copy(
+                newest,
+                channel -> !earlier.contains(channel),
+                (channel, user) -> !earlier.contains(channel) || late.changesParticipant(channel, user),
+                target);
     }
 
-    private static boolean onlyRoom(ChannelState channel, Consumer<ChannelState> target) {
-        ChannelState.Builder part = ChannelState.newBuilder()
-                .setChannel(channel.getChannel())
-                .addAllParticipants(channel.getParticipantsList());
-        boolean has = channel.hasRoom() || channel.getParticipantsCount() > 0;
-        if (has) {
-            target.accept((channel.hasRoom() ? part.setRoom(channel.getRoom()) : part).build());
-        }
-        return has;
+    private void copy(
+            ShardFile file,
+            Predicate<String> rooms,
+            BiPredicate<String, String> participants,
+            Consumer<ChannelState> target) {
+        long copiedMillis = Math.max(file.record().getTimeMs(), plan.removalsMillis());
+        file.forEachChannel(channel -> {
+            ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
+            if (channel.hasRoom() && rooms.test(channel.getChannel())) {
+                part.setRoom(channel.getRoom());
+            }
+            channel.getParticipantsList().stream()
+                    .filter(each -> participants.test(channel.getChannel(), each.getUser()))
+                    .filter(each -> !erased.isErasedSince(each.getUser(), copiedMillis))
+                    .forEach(part::addParticipants);
+            if (part.hasRoom() || part.getParticipantsCount() > 0) {
+                target.accept(part.build());
+            }
+        });
     }
 }

@@ -39,6 +39,7 @@ final class SourceShard implements AutoCloseable {
     /** Those that apply to the file that is being read. */
     private List<RemovalTable> removals;
 
+    private @Nullable WithheldMessages withheld;
     private @Nullable ShardFile file;
     private @Nullable ShardFileReader reader;
 
@@ -60,6 +61,11 @@ final class SourceShard implements AutoCloseable {
         if (plan.hasLaterRemovals()) {
             earlier.addMarkers(plan, removals, untilMillis);
         }
+    }
+
+    /** Call it before anything is read, to leave out more messages than the gaps say. */
+    void withhold(WithheldMessages messages) {
+        withheld = messages;
     }
 
     /** Reads on until there is a run; false at the end. */
@@ -84,6 +90,9 @@ final class SourceShard implements AutoCloseable {
 
     /** Passes on the channels, and returns the shard's summary. */
     ShardSummary readChannels(Consumer<ChannelState> target) {
+        if (withheld != null) {
+            withheld.forEachGap(target);
+        }
         Consumer<ChannelState> exempting =
                 channel -> RestoredRooms.withoutRoom(channel, rest -> earlier.exempt(rest, target));
         ShardSummary summary = readFilesChannels(exempting);
@@ -136,14 +145,18 @@ final class SourceShard implements AutoCloseable {
         long before = from.position();
         ExportChunk chunk = from.next();
         for (MessageRun run : chunk.getRunsList()) {
-            if (run.getTimeMs() <= untilMillis) {
-                addWhatRemains(run);
+            try {
+                if (run.getTimeMs() <= untilMillis) {
+                    addWhatRemains(run);
+                }
+            } catch (IOException undecodable) {
+                throw Objects.requireNonNull(file).damaged("a message of " + run.getChannel() + " cannot be decoded");
             }
         }
         listener.accept(from.position() - before);
     }
 
-    private void addWhatRemains(MessageRun run) {
+    private void addWhatRemains(MessageRun run) throws IOException {
         byte[] channel = run.getChannel().getBytes(StandardCharsets.UTF_8);
         int start = 0;
         for (int i = 0; i < run.getBodiesCount(); i++) {
@@ -151,7 +164,9 @@ final class SourceShard implements AutoCloseable {
             boolean gone = RemovalTable.lastCause(removals, channel, serial) != null
                     && !earlier.contains(run.getChannel(), serial);
             long ttlMillis = ttlMillis(run, i);
-            if (gone || ttlMillis <= expiredMillis - run.getTimeMs()) {
+            if (gone
+                    || ttlMillis <= expiredMillis - run.getTimeMs()
+                    || (withheld != null && withheld.withholds(run, i))) {
                 addSlice(run, start, i);
                 start = i + 1;
             } else if (ttlMillis <= losses.nowMillis - run.getTimeMs()) {
@@ -161,19 +176,15 @@ final class SourceShard implements AutoCloseable {
         addSlice(run, start, run.getBodiesCount());
     }
 
-    private long ttlMillis(MessageRun run, int ordinal) {
+    private static long ttlMillis(MessageRun run, int ordinal) throws IOException {
         long ttlMillis = 0;
-        try {
-            CodedInputStream body = run.getBodies(ordinal).newCodedInput();
-            for (int tag = body.readTag(); tag != 0; tag = body.readTag()) {
-                if (tag == (MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT)) {
-                    ttlMillis = body.readUInt64();
-                } else {
-                    body.skipField(tag);
-                }
+        CodedInputStream body = run.getBodies(ordinal).newCodedInput();
+        for (int tag = body.readTag(); tag != 0; tag = body.readTag()) {
+            if (tag == (MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT)) {
+                ttlMillis = body.readUInt64();
+            } else {
+                body.skipField(tag);
             }
-        } catch (IOException undecodable) {
-            throw Objects.requireNonNull(file).damaged("a message of " + run.getChannel() + " cannot be decoded");
         }
         return ttlMillis > 0 ? ttlMillis : Long.MAX_VALUE;
     }

@@ -1,15 +1,22 @@
 package dev.skein.client.internal.backup.format;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.client.backup.BackupException;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.function.Consumer;
 
 /** A complete shard file, with what its manifest says of it. */
 public record ShardFile(BackupFile path, ShardRecord record) {
+
+    /** Takes runs, and may decode their bodies. */
+    public interface RunConsumer {
+        void accept(MessageRun run) throws InvalidProtocolBufferException;
+    }
 
     /** Whether the file needs no earlier one. */
     public boolean isFull() {
@@ -39,6 +46,19 @@ public record ShardFile(BackupFile path, ShardRecord record) {
     /** Opens the chunks with runs. */
     public ShardFileReader runs() {
         return new ShardFileReader(this, ShardFileReader.Section.RUNS);
+    }
+
+    /** Reads the runs in log order. */
+    public void forEachRun(RunConsumer consumer) {
+        try (ShardFileReader runs = runs()) {
+            while (runs.hasNext()) {
+                for (MessageRun run : runs.next().getRunsList()) {
+                    consumer.accept(run);
+                }
+            }
+        } catch (InvalidProtocolBufferException undecodable) {
+            throw damaged("a message cannot be decoded");
+        }
     }
 
     /** Opens the chunks with message ids. */

@@ -1,0 +1,105 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.wire.Authors;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The changes of a source shard after its settled file. A restore that undoes removals takes gaps and rooms from that
+ * file, so it must itself apply the changes between the file and the restored time. Empty for any other restore.
+ */
+final class LateChanges {
+
+    private record Place(String channel, long serial) {}
+
+    private record Reaction(String channel, long target, String name) {}
+
+    private record Participant(String channel, String user) {}
+
+    private final Set<Place> deleted = new HashSet<>();
+    private final Set<Place> deletedAfterwards = new HashSet<>();
+
+    /** The serial of the last change that removed a reaction for all users. */
+    private final Map<Reaction, Long> cleared = new HashMap<>();
+
+    private final Set<String> rooms = new HashSet<>();
+    private final Set<Participant> participants = new HashSet<>();
+
+    LateChanges(RestorePlan.Shard plan, long untilMillis) {
+        if (plan.undoesRemovals()) {
+            plan.last().forEachRun(run -> {
+                for (int i = 0; i < run.getBodiesCount(); i++) {
+                    MessageBody body = MessageBody.parseFrom(run.getBodies(i));
+                    if (run.getTimeMs() <= untilMillis) {
+                        add(run.getChannel(), run.getFirstSerial() + i, body);
+                    } else if (body.getChange().getKind() == ChangeKind.CHANGE_KIND_DELETE
+                            && !body.getChange().getEvenIfGone()) {
+                        deletedAfterwards.add(
+                                new Place(run.getChannel(), body.getChange().getTarget()));
+                    }
+                }
+            });
+        }
+    }
+
+    boolean removesMessages() {
+        return !deleted.isEmpty() || !cleared.isEmpty();
+    }
+
+    /** Whether a change before the restored time has removed this message. */
+    boolean removes(String channel, long serial, Change change) {
+        return deleted.contains(new Place(channel, serial))
+                || (ChangeKinds.isReaction(change.getKind())
+                        && serial
+                                < cleared.getOrDefault(
+                                        new Reaction(channel, change.getTarget(), change.getReaction()), 0L));
+    }
+
+    /** Whether a change after the restored time has deleted this message. */
+    boolean isDeletedAfterwards(String channel, long serial) {
+        return deletedAfterwards.contains(new Place(channel, serial));
+    }
+
+    boolean changesSettings() {
+        return !rooms.isEmpty();
+    }
+
+    boolean changesSettings(String channel) {
+        return rooms.contains(channel);
+    }
+
+    boolean changesParticipant(String channel, String user) {
+        return participants.contains(new Participant(channel, user));
+    }
+
+    private void add(String channel, long serial, MessageBody body) {
+        Change change = body.getChange();
+        if (change.getKind() == ChangeKind.CHANGE_KIND_DELETE) {
+            deleted.add(new Place(channel, change.getTarget()));
+        } else if (ChangeKinds.clearsReaction(change)) {
+            cleared.put(new Reaction(channel, change.getTarget(), change.getReaction()), serial);
+        } else if (ChangeKinds.isOfRoom(change)) {
+            addRoomChange(channel, body);
+        }
+    }
+
+    private void addRoomChange(String channel, MessageBody body) {
+        RoomAction action = body.getChange().getRoom().getAction();
+        if (action == RoomAction.ROOM_ACTION_UPDATE) {
+            rooms.add(channel);
+        } else if (action != RoomAction.ROOM_ACTION_MARK_UNREAD) {
+            participants.add(new Participant(channel, RoomChanges.subject(body)));
+        }
+        if (action == RoomAction.ROOM_ACTION_OPEN_DIRECT) {
+            participants.add(new Participant(channel, Authors.user(body)));
+        }
+    }
+}
