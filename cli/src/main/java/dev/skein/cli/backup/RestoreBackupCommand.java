@@ -118,7 +118,7 @@ final class RestoreBackupCommand implements Runnable {
             options = options.withNewName(newName);
         }
         if (until != null) {
-            options = options.withUntil(Times.parse("--until", until, Clock.system(ZoneId.systemDefault())));
+            options = options.withUntil(Times.parse("--until", until, Clock.system(ZoneId.systemDefault())), until);
         }
         if (retentionAge != null) {
             options = options.withRetentionAge(Durations.parseLimit("--retention-age", retentionAge));

@@ -20,6 +20,7 @@ public final class RestoreOptions {
     private final Set<String> namespaces = new TreeSet<>();
     private @Nullable String newName;
     private @Nullable Instant until;
+    private @Nullable String untilExpression;
     private boolean undoRemovals;
     private int shards;
     private @Nullable Duration retentionAge;
@@ -53,7 +54,19 @@ public final class RestoreOptions {
     public RestoreOptions withUntil(Instant time) {
         boolean valid = !time.isBefore(Instant.EPOCH) && time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE));
         Checks.check(valid, "until", time, "a time after 1970");
-        return with(copy -> copy.until = time);
+        return with(copy -> {
+            copy.until = time;
+            copy.untilExpression = null;
+        });
+    }
+
+    /**
+     * The same for a time that was computed from an expression such as {@code 2h ago}. An interrupted restore with the
+     * same expression resumes with the time that it began with.
+     */
+    public RestoreOptions withUntil(Instant time, String expression) {
+        Objects.requireNonNull(expression, "expression");
+        return withUntil(time).with(copy -> copy.untilExpression = expression);
     }
 
     /**
@@ -128,6 +141,10 @@ public final class RestoreOptions {
         return Optional.ofNullable(until);
     }
 
+    public Optional<String> untilExpression() {
+        return Optional.ofNullable(untilExpression);
+    }
+
     public boolean undoRemovals() {
         return undoRemovals;
     }
@@ -169,6 +186,7 @@ public final class RestoreOptions {
         copy.namespaces.addAll(namespaces);
         copy.newName = newName;
         copy.until = until;
+        copy.untilExpression = untilExpression;
         copy.undoRemovals = undoRemovals;
         copy.shards = shards;
         copy.retentionAge = retentionAge;

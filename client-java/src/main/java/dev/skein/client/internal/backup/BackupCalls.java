@@ -1,5 +1,7 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.Reason;
+import dev.skein.client.SkeinException;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.backup.v1.BackupGrpc;
@@ -22,6 +24,7 @@ import dev.skein.proto.backup.v1.RecordBackupResponse;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -99,6 +102,22 @@ final class BackupCalls {
 
     BeginRestoreResponse beginRestore(BeginRestoreRequest request) {
         return await(send(calls, (stub, answer) -> stub.beginRestore(request, answer)));
+    }
+
+    /** The id of the restore that is filling a namespace. Earlier releases do not tell it. */
+    Optional<String> unfinishedRestore(String namespace) {
+        BeginRestoreRequest.Builder request =
+                BeginRestoreRequest.newBuilder().setRestoreId("none").setValidateOnly(true);
+        request.getSpecBuilder().setName(namespace);
+        try {
+            beginRestore(request.build());
+            return Optional.empty();
+        } catch (SkeinException refused) {
+            if (refused.reason() != Reason.ALREADY_EXISTS) {
+                throw refused;
+            }
+            return Optional.ofNullable(refused.metadata().get("restore_id"));
+        }
     }
 
     CompletableFuture<ImportResponse> importBatch(ImportRequest request) {

@@ -15,15 +15,11 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.backup.v1.BeginRestoreRequest;
 import dev.skein.proto.backup.v1.BeginRestoreResponse;
-import dev.skein.proto.backup.v1.Catalog;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.backup.v1.ShardRecord;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 
 /**
  * One restore. The names and all checksums are checked before the cluster is changed, and all namespaces are filled
@@ -48,12 +44,11 @@ final class RestoreRun {
         return BackupDirectory.open(directory).read(this::restore);
     }
 
-    private RestoreReport restore(BackupDirectory backup) {
-        List<RestorePlan> plans = RestorePlan.of(
-                backup,
-                options,
-                name -> notes.add(
-                        name + " is left out, because it did not exist at the restored time; name it to restore it"));
+    private RestoreReport restore(BackupDirectory newest) {
+        RestorePoint point = RestorePoint.choose(newest, options, calls);
+        BackupDirectory backup = point.backup();
+        List<RestorePlan> plans = point.plans();
+        noteChoice(point, newest);
         if (options.newName().isPresent() && plans.size() != 1) {
             List<String> names = plans.stream().map(RestorePlan::name).toList();
             String text = Checks.text("namespaces", names, "exactly one, to restore under a new name");
@@ -62,7 +57,7 @@ final class RestoreRun {
         CredentialCopy credentials = new CredentialCopy(calls, options.keys());
         credentials.check(backup);
         List<BeginRestoreRequest> requests =
-                plans.stream().map(plan -> request(backup, plan)).toList();
+                plans.stream().map(plan -> request(point, plan)).toList();
         checkNames(requests);
         plans.stream().flatMap(RestorePlan::files).forEach(file -> {
             file.checkBlocks();
@@ -74,6 +69,9 @@ final class RestoreRun {
                 .flatMap(shard -> shard.recovery().stream())
                 .forEach(change -> change.after().checkBlocks());
         int keysAdded = credentials.restore(backup.lastIncrement(), notes::add);
+        if (!backup.equals(newest)) {
+            new CredentialCopy(calls, false).restore(newest.lastIncrement(), note -> {});
+        }
         long fileBytes = plans.stream()
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
@@ -85,7 +83,7 @@ final class RestoreRun {
         }
         List<RestoreReport.Namespace> restored = new ArrayList<>();
         for (int i = 0; i < plans.size(); i++) {
-            restored.add(fill(plans.get(i), requests.get(i), erased, fileBytes));
+            restored.add(fill(point, plans.get(i), erased, fileBytes));
         }
         for (int i = 0; i < plans.size(); i++) {
             finish(plans.get(i), requests.get(i));
@@ -94,7 +92,7 @@ final class RestoreRun {
         return new RestoreReport(restored, keysAdded, notes);
     }
 
-    private BeginRestoreRequest request(BackupDirectory backup, RestorePlan plan) {
+    private BeginRestoreRequest request(RestorePoint point, RestorePlan plan) {
         NamespaceSpec.Builder spec = plan.spec().toBuilder();
         options.newName().ifPresent(spec::setName);
         options.homeRegion().ifPresent(region -> spec.setHomeRegion(region).clearAutoHome());
@@ -114,26 +112,25 @@ final class RestoreRun {
         }
         return BeginRestoreRequest.newBuilder()
                 .setSpec(spec)
-                .setRestoreId(restoreId(backup.catalog(), plan, spec.getShards()))
+                .setRestoreId(point.restoreId(plan))
                 .setAdaptHomeRegion(options.homeRegion().isEmpty())
                 .setAdaptSurvivalGoal(goal == SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED)
                 .build();
     }
 
-    /** Covers all that decides which records are sent. A release that numbers them differently must change the 3. */
-    private String restoreId(Catalog catalog, RestorePlan plan, int shards) {
-        List<Object> inputs = List.of(
-                3,
-                catalog.getBackupId(),
-                catalog.getIncrements(),
-                catalog.getManifest().getChecksum() ^ catalog.getBaseManifest().getChecksum(),
-                plan.name(),
-                RestorePlan.untilMillis(options),
-                options.undoRemovals(),
-                options.retentionAge().map(Duration::toMillis).orElse(-1L),
-                shards);
-        return UUID.nameUUIDFromBytes(inputs.toString().getBytes(StandardCharsets.UTF_8))
-                .toString();
+    private void noteChoice(RestorePoint point, BackupDirectory newest) {
+        point.skipped()
+                .forEach(name -> notes.add(
+                        name + " is left out, because it did not exist at the restored time; name it to restore it"));
+        if (!point.backup().equals(newest)) {
+            notes.add("the restore continues with increment "
+                    + point.backup().catalog().getIncrements()
+                    + ", with which it began; messages, deletions and erasures of later increments are not restored");
+        }
+        if (!point.options().until().equals(options.until())) {
+            notes.add("the restore continues with the time "
+                    + point.options().until().orElseThrow() + ", with which it began");
+        }
     }
 
     /** An interrupted restore may have finished some namespaces. If it has finished all, there is nothing to resume. */
@@ -152,8 +149,8 @@ final class RestoreRun {
         }
     }
 
-    private RestoreReport.Namespace fill(
-            RestorePlan plan, BeginRestoreRequest request, ErasedUsers erased, long fileBytes) {
+    private RestoreReport.Namespace fill(RestorePoint point, RestorePlan plan, ErasedUsers erased, long fileBytes) {
+        BeginRestoreRequest request = request(point, plan);
         BeginRestoreResponse begun = calls.beginRestore(request);
         Namespace namespace = begun.getNamespace();
         NamespaceSpec spec = namespace.getSpec();
@@ -161,7 +158,7 @@ final class RestoreRun {
         long messages = namespace.getRestoring()
                 ? new NamespaceImport(
                                 plan, new TargetShards(calls, namespace, options.undoRemovals()), meter, fileBytes)
-                        .run(RestorePlan.untilMillis(options), erased, losses)
+                        .run(RestorePlan.untilMillis(point.options()), erased, losses)
                 : 0;
         notes.addAll(plan.notes());
         notes.addAll(losses.notes());

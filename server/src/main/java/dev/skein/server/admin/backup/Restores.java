@@ -22,7 +22,9 @@ import dev.skein.replication.control.Topology;
 import dev.skein.server.admin.NamespaceChecks;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerErrors;
+import dev.skein.wire.Errors;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates the namespace of a restore, and makes it visible. Thread-safe. */
@@ -116,8 +118,10 @@ final class Restores {
             String advice = namespace.getRestoring()
                     ? "; another restore has begun it: resume that one, or delete the namespace"
                     : "; a restore never overwrites a namespace: delete it, or restore under another name";
-            throw new ReplicationException(
-                    Reason.REASON_ALREADY_EXISTS, Checks.text("namespace", name, "an unused name") + advice);
+            throw new ReplicationException(Errors.of(
+                    Reason.REASON_ALREADY_EXISTS,
+                    Checks.text("namespace", name, "an unused name") + advice,
+                    namespace.getRestoring() ? Map.of("restore_id", namespace.getRestoreId()) : Map.of()));
         }
         return BeginRestoreResponse.newBuilder()
                 .setNamespace(namespace.toBuilder().clearPlacements())

@@ -68,6 +68,17 @@ public record BackupDirectory(Storage root, Catalog catalog) {
         }
     }
 
+    /** The backup as it was when an increment, which it must still have, was its last. */
+    public BackupDirectory upTo(int last) {
+        Catalog.Builder earlier = catalog.toBuilder().setIncrements(last);
+        forEachIncrement(increment -> {
+            if (increment.manifest().getIncrement() == last + 1) {
+                earlier.setManifest(increment.manifest().getPrevious());
+            }
+        });
+        return new BackupDirectory(root, earlier.build());
+    }
+
     public Increment lastIncrement() {
         return increment(catalog.getIncrements(), catalog.getManifest());
     }

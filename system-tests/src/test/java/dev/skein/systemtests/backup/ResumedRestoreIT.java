@@ -1,0 +1,83 @@
+package dev.skein.systemtests.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.client.Reason;
+import dev.skein.client.SkeinException;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+/** A restore that is interrupted, and run again later. */
+class ResumedRestoreIT extends SingleNodeBackups {
+
+    @Test
+    void aRestoreResumesWithItsIncrementAfterAnotherBackup() {
+        fill("grown");
+        RestoreOptions options = RESTORE.withNewName("grown-copy");
+        interrupt(options);
+        publish("grown:a", "later");
+        createNamespace(NamespaceSpec.named("added").withShards(1));
+        create("grown");
+        create("added");
+
+        RestoreReport report = restore(options);
+
+        assertTrue(report.namespaces().get(0).resumed());
+        assertTrue(report.notes().toString().contains("continues with increment 1"), report::toString);
+        Map<Long, String> expected = Histories.exact(client, "grown:a");
+        expected.remove(21L);
+        assertEquals(expected, Histories.exact(client, "grown-copy:a"));
+    }
+
+    @Test
+    void aRelativeTimeKeepsItsFirstValueAndAnotherTimeIsRefused() {
+        fill("timed");
+        Instant first = moment();
+        publish("timed:a", "later");
+        create("timed");
+        Instant second = moment();
+        RestoreOptions options = RESTORE.withNewName("timed-copy");
+        interrupt(options.withUntil(first, "2h ago"));
+
+        for (RestoreOptions other : List.of(options, options.withUntil(second), options.withUntil(second, "1h ago"))) {
+            assertEquals(
+                    Reason.ALREADY_EXISTS,
+                    assertThrows(SkeinException.class, () -> restore(other)).reason());
+        }
+        RestoreReport report = restore(options.withUntil(second, "2h ago"));
+
+        assertTrue(report.notes().toString().contains("continues with the time"), report::toString);
+        assertEquals(20, client.blocking().describeChannel("timed-copy:a").lastSerial());
+    }
+
+    /** Several batches of a restore. */
+    private void fill(String namespace) {
+        createNamespace(NamespaceSpec.named(namespace).withShards(1));
+        for (int i = 0; i < 20; i++) {
+            publish(namespace + ":a", i + "x".repeat(100_000));
+        }
+        create(namespace);
+    }
+
+    private void interrupt(RestoreOptions options) {
+        CompletableFuture<RestoreReport> restore = client.backups().restore(backup, options.withProgress(progress -> {
+            if (progress.messages() >= 10) {
+                throw new IllegalStateException("interrupted");
+            }
+        }));
+        assertEquals(
+                "interrupted",
+                assertThrows(CompletionException.class, restore::join)
+                        .getCause()
+                        .getMessage());
+    }
+}
