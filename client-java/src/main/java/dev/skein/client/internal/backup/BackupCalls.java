@@ -1,5 +1,7 @@
 package dev.skein.client.internal.backup;
 
+import static dev.skein.client.internal.backup.format.FileThreads.await;
+
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.grpc.AdminCalls;
@@ -25,11 +27,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
@@ -46,27 +44,6 @@ final class BackupCalls {
         this.calls = calls;
         Duration patience = calls.timeout().multipliedBy(TIMEOUTS_OF_A_TRANSFER);
         this.transfers = new AdminCalls(calls.requests(), calls.callbacks(), patience, calls.endpoint());
-    }
-
-    /** Waits for an answer. An interrupt cancels the request. */
-    static <T> T await(Future<T> answer) {
-        try {
-            return answer.get();
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw failed.getCause() instanceof RuntimeException cause ? cause : new CompletionException(failed);
-        } catch (InterruptedException interrupted) {
-            answer.cancel(true);
-            throw cancelled();
-        }
-    }
-
-    /** What to throw after an {@link InterruptedException}. */
-    static CancellationException cancelled() {
-        Thread.currentThread().interrupt();
-        return new CancellationException("the operation was cancelled");
     }
 
     BeginBackupResponse beginBackup(List<String> namespaces) {

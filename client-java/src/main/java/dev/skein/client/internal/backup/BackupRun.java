@@ -8,6 +8,7 @@ import dev.skein.client.backup.BackupReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.BackupWriter;
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.IncrementWriter;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.Storage;
@@ -26,11 +27,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -170,40 +166,8 @@ final class BackupRun {
 
     /** The first failure stops all copies. None is still writing when this returns. */
     private List<ShardRecord> runAll(List<ShardCopy> copies) {
-        ExecutorService threads = Executors.newFixedThreadPool(SHARDS_AT_ONCE, task -> {
-            Thread thread = new Thread(task, "skein-backup-shard");
-            thread.setDaemon(true);
-            return thread;
-        });
-        try {
-            var finished = new ExecutorCompletionService<ShardRecord>(threads);
-            List<Future<ShardRecord>> results = copies.stream()
-                    .map(copy -> finished.submit(() -> copy.run(calls, meter)))
-                    .toList();
-            for (int i = 0; i < results.size(); i++) {
-                BackupCalls.await(finished.take());
-            }
-            return results.stream().map(BackupCalls::await).toList();
-        } catch (InterruptedException interrupted) {
-            throw BackupCalls.cancelled();
-        } finally {
-            threads.shutdownNow();
-            awaitEnd(threads);
-        }
-    }
-
-    /** Waits even on an interrupted thread, because the directory's lock is released next. */
-    private static void awaitEnd(ExecutorService threads) {
-        boolean interrupted = false;
-        while (!threads.isTerminated()) {
-            try {
-                threads.awaitTermination(1, TimeUnit.MINUTES);
-            } catch (InterruptedException again) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        try (FileThreads threads = new FileThreads("skein-backup-shard", SHARDS_AT_ONCE)) {
+            return threads.map(copies, copy -> copy.run(calls, meter));
         }
     }
 

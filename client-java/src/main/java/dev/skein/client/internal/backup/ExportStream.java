@@ -2,6 +2,7 @@ package dev.skein.client.internal.backup;
 
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.core.text.Durations;
 import dev.skein.proto.backup.v1.ExportRequest;
@@ -73,7 +74,7 @@ final class ExportStream implements AutoCloseable {
     /** The call has no deadline, so a node that accepts it and stays silent is noticed here. */
     void awaitOpen(CompletableFuture<Boolean> opened) {
         long millis = silenceMax.multipliedBy(2).toMillis();
-        if (!BackupCalls.await(opened.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS))) {
+        if (!FileThreads.await(opened.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS))) {
             throw silent();
         }
     }
@@ -84,7 +85,7 @@ final class ExportStream implements AutoCloseable {
         try {
             event = events.poll(silenceMax.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
-            throw BackupCalls.cancelled();
+            throw FileThreads.cancelled();
         }
         if (event == null) {
             throw silent();

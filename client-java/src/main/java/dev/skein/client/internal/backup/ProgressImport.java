@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import com.google.protobuf.ByteString;
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.core.ChannelPattern;
@@ -152,7 +153,7 @@ final class ProgressImport {
     private void send(Batch batch) {
         // For a namespace that an earlier attempt has finished, only the result is needed.
         if (namespace.getRestoring()) {
-            BackupCalls.await(calls.importBatch(ImportRequest.newBuilder()
+            FileThreads.await(calls.importBatch(ImportRequest.newBuilder()
                     .setNamespace(namespace.getSpec().getName())
                     .setNamespaceEpoch(namespace.getEpoch())
                     .setShard(batch.shard)

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
@@ -57,7 +58,7 @@ final class TargetShards {
         for (int number = 0; number < count; number++) {
             shards.add(new Shard(number, send(number, ImportBatch.getDefaultInstance())));
         }
-        shards.forEach(shard -> shard.sent = BackupCalls.await(shard.answer).getThrough());
+        shards.forEach(shard -> shard.sent = FileThreads.await(shard.answer).getThrough());
     }
 
     /** Bytes of the records that were not skipped. */
@@ -105,7 +106,7 @@ final class TargetShards {
                 flush(shard);
             }
         }
-        inFlight.forEach(BackupCalls::await);
+        inFlight.forEach(FileThreads::await);
     }
 
     /** Stops retrying the batches in flight. */
@@ -130,7 +131,7 @@ final class TargetShards {
     }
 
     private void flush(Shard shard) {
-        BackupCalls.await(shard.answer);
+        FileThreads.await(shard.answer);
         shard.answer = send(
                 shard.number,
                 shard.batch
@@ -145,7 +146,7 @@ final class TargetShards {
 
     private Future<ImportResponse> send(int shard, ImportBatch batch) {
         if (inFlight.size() == IN_FLIGHT_MAX) {
-            BackupCalls.await(inFlight.remove());
+            FileThreads.await(inFlight.remove());
         }
         Future<ImportResponse> answer = calls.importBatch(ImportRequest.newBuilder()
                 .setNamespace(namespace.getSpec().getName())

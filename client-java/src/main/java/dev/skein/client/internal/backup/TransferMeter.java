@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.backup.BackupProgress;
+import dev.skein.client.internal.backup.format.FileThreads;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,7 +33,7 @@ final class TransferMeter {
         try {
             TimeUnit.NANOSECONDS.sleep(count(moreFraction, moreMessages, moreBytes));
         } catch (InterruptedException interrupted) {
-            throw BackupCalls.cancelled();
+            throw FileThreads.cancelled();
         }
     }
 
