@@ -18,7 +18,7 @@ public final class BackupVerifier {
     private BackupVerifier() {}
 
     /**
-     * Reads and decodes every file of every complete increment, on the calling thread.
+     * Reads and decodes every file of every complete increment. The calling thread waits, and calls the listener.
      *
      * @throws BackupException for the first problem
      */

@@ -16,6 +16,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -44,7 +45,7 @@ final class EarlierValues {
     /** For a namespace that compacts its rooms. It reads all files once more. */
     void addMarkers(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
         EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
-        plan.files().forEach(file -> file.forEachRun(markers::add));
+        ShardFile.forEachRun(plan.files(), markers::add);
     }
 
     private void keep(String channel, long serial) {
@@ -105,14 +106,13 @@ final class EarlierValues {
                 .map(file -> RemovalTable.of(file::forEachChannel))
                 .toList();
         int settledFiles = plan.settledFiles();
-        for (int i = 0; i <= settledFiles && i < plan.files().size(); i++) {
-            List<RemovalTable> before = i < settledFiles ? settled : List.of();
-            plan.files().get(i).forEachRun(run -> {
-                if (run.getTimeMs() <= untilMillis) {
-                    update(values, run, before, removals);
-                }
-            });
-        }
+        BiConsumer<List<ShardFile>, List<RemovalTable>> read = (files, before) -> ShardFile.forEachRun(files, run -> {
+            if (run.getTimeMs() <= untilMillis) {
+                update(values, run, before, removals);
+            }
+        });
+        read.accept(plan.files().subList(0, settledFiles), settled);
+        read.accept(plan.files().stream().skip(settledFiles).limit(1).toList(), List.of());
         return values;
     }
 

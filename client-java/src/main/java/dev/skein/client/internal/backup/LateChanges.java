@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
@@ -9,6 +10,7 @@ import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.RoomChanges;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -35,7 +37,7 @@ final class LateChanges {
 
     LateChanges(RestorePlan.Shard plan, long untilMillis) {
         if (plan.undoesRemovals()) {
-            plan.last().forEachRun(run -> {
+            ShardFile.forEachRun(List.of(plan.last()), run -> {
                 for (int i = 0; i < run.getBodiesCount(); i++) {
                     MessageBody body = MessageBody.parseFrom(run.getBodies(i));
                     if (run.getTimeMs() <= untilMillis) {

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class NamespaceImport {
 
     /** Returns the number of messages that the namespace has been given. */
     long run(long untilMillis, ErasedUsers erased, RestoreLosses losses) {
-        try {
+        try (FileThreads readers = FileThreads.readers()) {
             for (RestorePlan.Shard shard : plan.shards()) {
                 SourceShard source = new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report);
                 sources.add(source);
@@ -47,6 +48,8 @@ final class NamespaceImport {
                     source.keepEarlierMarkers();
                 }
                 losses.findNeverCopied(shard);
+                source.start(
+                        readers, Math.max(1, FileThreads.READERS / plan.shards().size()));
             }
             mergeRuns(losses);
             copyIds(RecentIds.at(plan.expiredMillis(), plan.spec(), untilMillis));

@@ -6,6 +6,7 @@ import dev.skein.client.backup.PruneReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.BackupWriter;
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.Increment;
 import dev.skein.client.internal.backup.format.IncrementWriter;
 import dev.skein.client.internal.backup.format.ShardFile;
@@ -154,7 +155,8 @@ public final class PruneRun {
         ShardFile last = chain.get(chain.size() - 1);
         RestorePlan.Shard plan =
                 new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), Optional.empty(), timeMillis);
-        try (ShardFileWriter writer = ShardFileWriter.create(
+        try (FileThreads readers = FileThreads.readers();
+                ShardFileWriter writer = ShardFileWriter.create(
                         target,
                         last.record().getHeader().toBuilder().clearAfterIndex().build());
                 SourceShard source = new SourceShard(
@@ -164,6 +166,7 @@ public final class PruneRun {
                         new RestoreLosses(0, timeMillis),
                         bytes -> meter.add((double) bytes / fileBytes, 0, 0));
                 ShardFileReader channels = last.channels()) {
+            source.start(readers, FileThreads.READERS);
             while (source.hasRun()) {
                 writer.write(nextChunk(source, chunkBytes));
             }

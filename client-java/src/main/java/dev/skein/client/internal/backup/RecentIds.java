@@ -1,7 +1,7 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.ChunkReader;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.replication.v1.RememberedId;
 import java.util.List;
@@ -22,17 +22,15 @@ record RecentIds(long expiredMillis, long untilMillis) {
 
     /** Passes on the ids of each chunk. */
     void read(List<ShardFile> files, Consumer<List<RememberedId>> target) {
-        for (ShardFile file : files) {
-            if (file.record().hasAfterIds() && file.record().getTimeMs() > expiredMillis) {
-                try (ShardFileReader chunks = file.ids()) {
-                    while (chunks.hasNext()) {
-                        target.accept(chunks.next().getIdsList().stream()
-                                .filter(this::covers)
-                                .toList());
-                    }
-                }
-            }
-        }
+        List<ShardFile> recent = files.stream()
+                .filter(file -> file.record().hasAfterIds() && file.record().getTimeMs() > expiredMillis)
+                .toList();
+        ChunkReader.forEach(
+                recent,
+                ShardFile::ids,
+                chunk -> target.accept(chunk.content().getIdsList().stream()
+                        .filter(this::covers)
+                        .toList()));
     }
 
     private boolean covers(RememberedId id) {

@@ -6,6 +6,8 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.FileThreads;
+import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
@@ -20,6 +22,7 @@ import dev.skein.proto.backup.v1.ShardRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * One restore. The names and all checksums are checked before the cluster is changed, and all namespaces are filled
@@ -59,15 +62,7 @@ final class RestoreRun {
         List<BeginRestoreRequest> requests =
                 plans.stream().map(plan -> request(point, plan)).toList();
         checkNames(requests);
-        plans.stream().flatMap(RestorePlan::files).forEach(file -> {
-            file.checkBlocks();
-            meter.add(0, 0, 0);
-        });
-
-        plans.stream()
-                .flatMap(plan -> plan.shards().stream())
-                .flatMap(shard -> shard.recovery().stream())
-                .forEach(change -> change.after().checkBlocks());
+        checkBlocks(plans);
         int keysAdded = credentials.restore(backup.lastIncrement(), notes::add);
         if (!backup.equals(newest)) {
             new CredentialCopy(calls, false).restore(newest.lastIncrement(), note -> {});
@@ -90,6 +85,22 @@ final class RestoreRun {
         }
         meter.add(1, 0, 0);
         return new RestoreReport(restored, keysAdded, notes);
+    }
+
+    private void checkBlocks(List<RestorePlan> plans) {
+        Stream<ShardFile> afterRecoveries = plans.stream()
+                .flatMap(plan -> plan.shards().stream())
+                .flatMap(shard -> shard.recovery().stream())
+                .map(EpochChange::after);
+        try (FileThreads readers = FileThreads.readers()) {
+            readers.forEach(
+                    Stream.concat(plans.stream().flatMap(RestorePlan::files), afterRecoveries)
+                            .toList(),
+                    file -> {
+                        file.checkBlocks();
+                        meter.add(0, 0, 0);
+                    });
+        }
     }
 
     private BeginRestoreRequest request(RestorePoint point, RestorePlan plan) {

@@ -2,18 +2,17 @@ package dev.skein.client.internal.backup;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import dev.skein.client.internal.backup.format.ChunkReader;
+import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.ChannelState;
-import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,15 +32,16 @@ final class SourceShard implements AutoCloseable {
     private final RestoreLosses losses;
     private final EarlierValues earlier;
     private final LongConsumer listener;
-    private final Iterator<ShardFile> files;
+
     private final Deque<MessageRun> runs = new ArrayDeque<>();
 
-    /** Those that apply to the file that is being read. */
-    private List<RemovalTable> removals;
+    private final List<RemovalTable> removals;
+
+    /** The removals are older than the messages of this file, if there is one. */
+    private final Optional<ShardFile> afterRemovals;
 
     private @Nullable WithheldMessages withheld;
-    private @Nullable ShardFile file;
-    private @Nullable ShardFileReader reader;
+    private @Nullable ChunkReader chunks;
 
     /** @param listener gets the size in the file of each chunk of runs that was read */
     SourceShard(
@@ -50,7 +50,7 @@ final class SourceShard implements AutoCloseable {
         this.untilMillis = untilMillis;
         this.expiredMillis = expiredMillis;
         this.listener = listener;
-        this.files = plan.files().iterator();
+        this.afterRemovals = plan.undoesRemovals() ? Optional.of(plan.last()) : Optional.empty();
         this.removals = plan.removalSources().stream().map(RemovalTable::of).toList();
         this.losses = losses;
         this.earlier = new EarlierValues(plan, removals, untilMillis, losses.withheld);
@@ -68,16 +68,18 @@ final class SourceShard implements AutoCloseable {
         withheld = messages;
     }
 
-    /** Reads on until there is a run; false at the end. */
+    /** Begins to read runs in the background, from so many files at once. */
+    void start(FileThreads threads, int filesAhead) {
+        chunks = new ChunkReader(ShardFile.withRuns(plan.files()), ShardFile::runs, threads, filesAhead);
+    }
+
+    /** Reads on until there is a run; false at the end. Call {@link #start} first. */
     boolean hasRun() {
-        while (runs.isEmpty()) {
-            if (reader != null && reader.hasNext()) {
-                readChunk(reader);
-            } else if (!openNextFile()) {
-                return false;
-            }
+        ChunkReader started = Objects.requireNonNull(chunks);
+        while (runs.isEmpty() && started.hasNext()) {
+            add(started.next());
         }
-        return true;
+        return !runs.isEmpty();
     }
 
     long nextTimeMillis() {
@@ -122,46 +124,31 @@ final class SourceShard implements AutoCloseable {
 
     @Override
     public void close() {
-        if (reader != null) {
-            reader.close();
-            reader = null;
+        if (chunks != null) {
+            chunks.close();
         }
     }
 
-    private boolean openNextFile() {
-        close();
-        if (file != null && plan.removals().equals(Optional.of(file))) {
-            removals = List.of();
-        }
-        if (!files.hasNext()) {
-            return false;
-        }
-        file = files.next();
-        reader = file.runs();
-        return true;
-    }
-
-    private void readChunk(ShardFileReader from) {
-        long before = from.position();
-        ExportChunk chunk = from.next();
-        for (MessageRun run : chunk.getRunsList()) {
+    private void add(ChunkReader.Chunk chunk) {
+        List<RemovalTable> applying = afterRemovals.equals(Optional.of(chunk.file())) ? List.of() : removals;
+        for (MessageRun run : chunk.content().getRunsList()) {
             try {
                 if (run.getTimeMs() <= untilMillis) {
-                    addWhatRemains(run);
+                    addWhatRemains(run, applying);
                 }
             } catch (IOException undecodable) {
-                throw Objects.requireNonNull(file).damaged("a message of " + run.getChannel() + " cannot be decoded");
+                throw chunk.file().damaged("a message of " + run.getChannel() + " cannot be decoded");
             }
         }
-        listener.accept(from.position() - before);
+        listener.accept(chunk.fileBytes());
     }
 
-    private void addWhatRemains(MessageRun run) throws IOException {
+    private void addWhatRemains(MessageRun run, List<RemovalTable> applying) throws IOException {
         byte[] channel = run.getChannel().getBytes(StandardCharsets.UTF_8);
         int start = 0;
         for (int i = 0; i < run.getBodiesCount(); i++) {
             long serial = run.getFirstSerial() + i;
-            boolean gone = RemovalTable.lastCause(removals, channel, serial) != null
+            boolean gone = RemovalTable.lastCause(applying, channel, serial) != null
                     && !earlier.contains(run.getChannel(), serial);
             long ttlMillis = ttlMillis(run, i);
             if (gone

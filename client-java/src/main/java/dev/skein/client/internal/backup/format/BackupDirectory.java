@@ -5,12 +5,15 @@ import dev.skein.client.backup.BackupException.Problem;
 import dev.skein.core.Checks;
 import dev.skein.proto.backup.v1.Catalog;
 import dev.skein.proto.backup.v1.FileDigest;
+import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The complete increments of a backup. The catalog holds the digest of the last manifest, and each manifest those of
@@ -58,13 +61,20 @@ public record BackupDirectory(Storage root, Catalog catalog) {
         return Math.max(1, catalog.getBase());
     }
 
-    /** Reads the manifests one at a time, newest first. */
+    /** Reads the manifests newest first, and fetches a few at once. */
     public void forEachIncrement(Consumer<Increment> action) {
         FileDigest expected = catalog.getManifest();
-        for (int number = catalog.getIncrements(); number >= first(); number--) {
-            Increment increment = increment(number, expected);
-            action.accept(increment);
-            expected = increment.manifest().getPrevious();
+        try (FileThreads readers = FileThreads.readers()) {
+            for (int number = catalog.getIncrements(); number >= first(); ) {
+                List<Integer> next = Stream.iterate(number, each -> each >= first(), each -> each - 1)
+                        .limit(FileThreads.READERS)
+                        .toList();
+                for (BackupFile manifest : readers.map(next, this::preloadManifest)) {
+                    Increment increment = increment(number--, manifest, expected);
+                    action.accept(increment);
+                    expected = increment.manifest().getPrevious();
+                }
+            }
         }
     }
 
@@ -80,7 +90,7 @@ public record BackupDirectory(Storage root, Catalog catalog) {
     }
 
     public Increment lastIncrement() {
-        return increment(catalog.getIncrements(), catalog.getManifest());
+        return increment(catalog.getIncrements(), manifest(catalog.getIncrements()), catalog.getManifest());
     }
 
     boolean hasUnfinishedIncrement() {
@@ -108,10 +118,25 @@ public record BackupDirectory(Storage root, Catalog catalog) {
         return incrementDirectory(number) + "-base";
     }
 
-    private Increment increment(int number, FileDigest expected) {
-        return number == catalog.getBase()
-                ? Increment.read(root, baseDirectory(number), catalog.getBaseManifest())
-                : Increment.read(root, incrementDirectory(number), expected);
+    private Increment increment(int number, BackupFile manifest, FileDigest expected) {
+        return Increment.read(
+                root, directory(number), manifest, number == catalog.getBase() ? catalog.getBaseManifest() : expected);
+    }
+
+    private String directory(int number) {
+        return number == catalog.getBase() ? baseDirectory(number) : incrementDirectory(number);
+    }
+
+    private BackupFile manifest(int number) {
+        return root.file(directory(number), Increment.MANIFEST);
+    }
+
+    private BackupFile preloadManifest(int number) {
+        try {
+            return manifest(number).preload();
+        } catch (IOException failed) {
+            throw FileErrors.unreadable(manifest(number), failed);
+        }
     }
 
     private static boolean has(Storage root, String directory) {

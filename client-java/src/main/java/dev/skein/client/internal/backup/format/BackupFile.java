@@ -15,8 +15,13 @@ public interface BackupFile {
     /** @param expected the content that a manifest refers to; null for whatever an interrupted writer left */
     Source open(@Nullable FileDigest expected) throws IOException;
 
-    /** Like opening the file for its size, but cheap for all files of a directory in turn. */
+    /** Like opening the file for its size, but without reading it. */
     long size(FileDigest expected) throws IOException;
+
+    /** The same file, in memory if it is small and its storage is slow. Unlike opening, it needs no digest. */
+    default BackupFile preload() throws IOException {
+        return this;
+    }
 
     /** Starts the file, or starts it over. */
     Sink create() throws IOException;

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup.format;
 
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -9,10 +10,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A few threads that read or write files for one operation. None is still running when it has been closed. */
 public final class FileThreads implements AutoCloseable {
+
+    /** Enough to hide the latency of an object store. Each holds up to about 1 MiB. */
+    public static final int READERS = 16;
 
     private final ExecutorService threads;
 
@@ -22,6 +27,10 @@ public final class FileThreads implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
+    }
+
+    public static FileThreads readers() {
+        return new FileThreads("skein-backup-read", READERS);
     }
 
     /** Waits for a result. An interrupt cancels the task. */
@@ -59,6 +68,18 @@ public final class FileThreads implements AutoCloseable {
             throw cancelled();
         }
         return results.stream().map(FileThreads::await).toList();
+    }
+
+    /** Like {@link #map}, without results. */
+    public <T> void forEach(List<T> items, Consumer<T> task) {
+        map(items, item -> {
+            task.accept(item);
+            return item;
+        });
+    }
+
+    <T> Future<T> submit(Callable<T> task) {
+        return threads.submit(task);
     }
 
     /** Waits even on an interrupted thread, because a directory's lock may be released next. */

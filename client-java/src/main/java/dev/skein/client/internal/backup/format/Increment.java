@@ -27,8 +27,8 @@ public record Increment(Storage storage, String directory, Manifest manifest, Li
         namespaces = List.copyOf(namespaces);
     }
 
-    static Increment read(Storage storage, String directory, FileDigest expected) {
-        try (BlockReader blocks = BlockReader.open(storage.file(directory, MANIFEST), expected)) {
+    static Increment read(Storage storage, String directory, BackupFile file, FileDigest expected) {
+        try (BlockReader blocks = BlockReader.open(file, expected)) {
             Manifest manifest = blocks.read(Manifest.parser());
             List<NamespaceRecord> namespaces = new ArrayList<>();
             while (blocks.hasNext()) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectStorage implements Storage {
     private static final String PROBE = "probe";
     private static final int CATALOG_BYTES_MAX = 4 << 10;
+    private static final int PRELOAD_BYTES_MAX = 1 << 20;
 
     private final ObjectStore store;
 
-    // The last directory whose sizes were checked.
-    private String listed = "";
-    private Map<String, List<Part>> listing = Map.of();
+    /** The parts of all files, listed once. Parts never change, so it can only lack files that were written later. */
+    private @Nullable Map<String, List<Part>> listing;
 
     public ObjectStorage(ObjectStore store) {
         this.store = store;
@@ -123,14 +122,12 @@ public final class ObjectStorage implements Storage {
 
     @Override
     public void deleteDirectories(Predicate<String> obsolete) throws IOException {
-        try (Stream<String> all = store.list("")) {
-            for (Iterator<String> keys = all.iterator(); keys.hasNext(); ) {
-                String key = keys.next();
-                int slash = key.indexOf('/');
-                if (slash > 0 && obsolete.test(key.substring(0, slash))) {
-                    store.delete(key);
-                }
-            }
+        try (Stream<String> all = store.list("");
+                FileThreads threads = new FileThreads("skein-backup-delete", FileThreads.READERS)) {
+            List<String> keys = all.filter(
+                            key -> key.indexOf('/') > 0 && obsolete.test(key.substring(0, key.indexOf('/'))))
+                    .toList();
+            threads.forEach(keys, key -> FileErrors.run("delete", this + "/" + key, () -> store.delete(key)));
         }
     }
 
@@ -139,10 +136,9 @@ public final class ObjectStorage implements Storage {
         return store.toString();
     }
 
-    private synchronized Map<String, List<Part>> listing(String directory) throws IOException {
-        if (!listed.equals(directory)) {
-            listing = Part.list(store, directory + "/");
-            listed = directory;
+    private synchronized Map<String, List<Part>> listing() throws IOException {
+        if (listing == null) {
+            listing = Part.list(store, "");
         }
         return listing;
     }
@@ -150,12 +146,31 @@ public final class ObjectStorage implements Storage {
     private record File(ObjectStorage storage, String directory, String name) implements BackupFile {
         @Override
         public Source open(@Nullable FileDigest expected) throws IOException {
+            if (expected != null) {
+                try {
+                    return reader(storage.listing(), expected);
+                } catch (NoSuchFileException perhapsWrittenSince) {
+                    // Listed again below.
+                }
+            }
             return reader(Part.list(storage.store, key() + "/"), expected);
         }
 
         @Override
+        public BackupFile preload() throws IOException {
+            List<Part> parts = storage.listing().getOrDefault(key(), List.of());
+            if (parts.size() != 1 || !parts.get(0).from().equals(Part.START)) {
+                return this;
+            }
+            byte[] content = storage.store.read(parts.get(0).key(), 0, PRELOAD_BYTES_MAX);
+            return content.length < PRELOAD_BYTES_MAX ? new MemoryFile(toString(), content) : this;
+        }
+
+        @Override
         public long size(FileDigest expected) throws IOException {
-            return reader(storage.listing(directory), expected).size();
+            try (Source source = open(expected)) {
+                return source.size();
+            }
         }
 
         @Override

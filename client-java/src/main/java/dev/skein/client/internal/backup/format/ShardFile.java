@@ -8,6 +8,7 @@ import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** A complete shard file, with what its manifest says of it. */
@@ -48,17 +49,22 @@ public record ShardFile(BackupFile path, ShardRecord record) {
         return new ShardFileReader(this, ShardFileReader.Section.RUNS);
     }
 
-    /** Reads the runs in log order. */
-    public void forEachRun(RunConsumer consumer) {
-        try (ShardFileReader runs = runs()) {
-            while (runs.hasNext()) {
-                for (MessageRun run : runs.next().getRunsList()) {
+    /** Reads the runs of files in log order. */
+    public static void forEachRun(List<ShardFile> files, RunConsumer consumer) {
+        ChunkReader.forEach(withRuns(files), ShardFile::runs, chunk -> {
+            try {
+                for (MessageRun run : chunk.content().getRunsList()) {
                     consumer.accept(run);
                 }
+            } catch (InvalidProtocolBufferException undecodable) {
+                throw chunk.file().damaged("a message cannot be decoded");
             }
-        } catch (InvalidProtocolBufferException undecodable) {
-            throw damaged("a message cannot be decoded");
-        }
+        });
+    }
+
+    /** The others need not be opened for their runs. */
+    public static List<ShardFile> withRuns(List<ShardFile> files) {
+        return files.stream().filter(file -> file.record.getMessages() > 0).toList();
     }
 
     /** Opens the chunks with message ids. */

@@ -6,10 +6,8 @@ import dev.skein.client.backup.BackupContents;
 import dev.skein.client.backup.BackupProgress;
 import dev.skein.client.backup.BackupReport;
 import dev.skein.core.Checks;
-import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.ChannelState;
-import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,8 +27,13 @@ public final class Verification {
 
     private long fileBytesTotal;
     private long fileBytesDone;
+
     private long messages;
     private long bytes;
+
+    // Of the file that is being checked.
+    private long fileMessages;
+    private ByteString previousChannel = ByteString.EMPTY;
 
     public Verification(BackupDirectory backup, Consumer<BackupProgress> listener) {
         this.backup = backup;
@@ -54,15 +57,20 @@ public final class Verification {
 
     private void check(Increment increment) {
         increment.readKeys(page -> {});
-        for (NamespaceRecord namespace : increment.namespaces()) {
-            for (ShardFile file : increment.files(namespace)) {
-                checkContinuity(file);
-                checkRuns(file);
-                checkIds(file);
-                checkChannels(file);
-                fileBytesDone += file.record().getFile().getBytes();
-            }
-        }
+        List<ShardFile> files = increment.namespaces().stream()
+                .flatMap(namespace -> increment.files(namespace).stream())
+                .toList();
+        files.forEach(this::checkContinuity);
+        long before = fileBytesDone;
+        ChunkReader.forEach(files, ShardFile::runs, this::checkRuns);
+        ChunkReader.forEach(
+                files.stream().filter(file -> file.record().hasAfterIds()).toList(), ShardFile::ids, this::report);
+        ChunkReader.forEach(files, ShardFile::channels, this::checkChannels);
+        fileBytesDone = before
+                + files.stream()
+                        .mapToLong(file -> file.record().getFile().getBytes())
+                        .sum();
+        listener.accept(new BackupProgress((double) fileBytesDone / Math.max(1, fileBytesTotal), messages, bytes));
     }
 
     private void checkContinuity(ShardFile file) {
@@ -75,21 +83,20 @@ public final class Verification {
         }
     }
 
-    private void checkRuns(ShardFile file) {
-        long before = messages;
-        try (ShardFileReader reader = file.runs()) {
-            while (reader.hasNext()) {
-                ExportChunk chunk = reader.next();
-                for (MessageRun run : chunk.getRunsList()) {
-                    checkBodies(file, run);
-                    messages += run.getBodiesCount();
-                }
-                report(reader, chunk);
-            }
+    private void checkRuns(ChunkReader.Chunk chunk) {
+        ShardFile file = chunk.file();
+        for (MessageRun run : chunk.content().getRunsList()) {
+            checkBodies(file, run);
+            messages += run.getBodiesCount();
+            fileMessages += run.getBodiesCount();
         }
-        if (messages - before != file.record().getMessages()) {
-            throw file.damaged(Checks.text(
-                    "messages", messages - before, "" + file.record().getMessages()));
+        report(chunk);
+        if (chunk.last()) {
+            if (fileMessages != file.record().getMessages()) {
+                throw file.damaged(
+                        Checks.text("messages", fileMessages, "" + file.record().getMessages()));
+            }
+            fileMessages = 0;
         }
     }
 
@@ -103,39 +110,26 @@ public final class Verification {
         }
     }
 
-    private void checkIds(ShardFile file) {
-        try (ShardFileReader reader = file.ids()) {
-            while (reader.hasNext()) {
-                report(reader, reader.next());
+    private void checkChannels(ChunkReader.Chunk chunk) {
+        for (ChannelState channel : chunk.content().getChannelsList()) {
+            if (ByteString.unsignedLexicographicalComparator().compare(channel.getChannelBytes(), previousChannel)
+                    < 0) {
+                throw chunk.file().damaged("channel " + channel.getChannel() + " is out of order");
             }
+            previousChannel = channel.getChannelBytes();
+        }
+        report(chunk);
+        if (chunk.last()) {
+            if (!chunk.content().hasEnd()) {
+                throw chunk.file().damaged("the last record is missing");
+            }
+            previousChannel = ByteString.EMPTY;
         }
     }
 
-    private void checkChannels(ShardFile file) {
-        ByteString previous = ByteString.EMPTY;
-        boolean ended = false;
-        try (ShardFileReader reader = file.channels()) {
-            while (reader.hasNext()) {
-                ExportChunk chunk = reader.next();
-                for (ChannelState channel : chunk.getChannelsList()) {
-                    if (ByteString.unsignedLexicographicalComparator().compare(channel.getChannelBytes(), previous)
-                            < 0) {
-                        throw file.damaged("channel " + channel.getChannel() + " is out of order");
-                    }
-                    previous = channel.getChannelBytes();
-                }
-                ended = chunk.hasEnd();
-                report(reader, chunk);
-            }
-        }
-        if (!ended) {
-            throw file.damaged("the last record is missing");
-        }
-    }
-
-    private void report(ShardFileReader reader, ExportChunk chunk) {
-        bytes += chunk.getSerializedSize();
-        listener.accept(
-                new BackupProgress((double) (fileBytesDone + reader.position()) / fileBytesTotal, messages, bytes));
+    private void report(ChunkReader.Chunk chunk) {
+        bytes += chunk.content().getSerializedSize();
+        fileBytesDone += chunk.fileBytes();
+        listener.accept(new BackupProgress((double) fileBytesDone / fileBytesTotal, messages, bytes));
     }
 }

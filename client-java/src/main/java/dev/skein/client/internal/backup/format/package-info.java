@@ -1,6 +1,6 @@
 /**
  * The files of a backup, as {@code docs/backup.md} and {@code format.proto} define them. Nothing here needs a cluster.
- * Each reader and writer belongs to one thread. Start with {@link
+ * Each reader and writer is used by one thread at a time. Start with {@link
  * dev.skein.client.internal.backup.format.BackupDirectory}.
  */
 @NullMarked

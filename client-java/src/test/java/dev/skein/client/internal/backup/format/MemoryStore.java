@@ -8,24 +8,23 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** An object store in which something can happen before any one request. */
 class MemoryStore implements ObjectStore {
     final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
-    private int countdown = -1;
-    private Runnable event;
+    private final AtomicInteger countdown = new AtomicInteger(-1);
+    private volatile Runnable event;
 
     void before(int request, Runnable action) {
-        countdown = request;
         event = action;
+        countdown.set(request);
     }
 
     /** Returns whether the event has happened, and cancels it otherwise. */
     boolean disarm() {
-        boolean happened = countdown < 0;
-        countdown = -1;
-        return happened;
+        return countdown.getAndSet(-1) < 0;
     }
 
     @Override
@@ -73,7 +72,7 @@ class MemoryStore implements ObjectStore {
     }
 
     private void request() {
-        if (countdown-- == 0) {
+        if (countdown.getAndDecrement() == 0) {
             event.run();
         }
     }

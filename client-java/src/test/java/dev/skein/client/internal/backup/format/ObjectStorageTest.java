@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup.format;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,14 +22,19 @@ import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +121,56 @@ class ObjectStorageTest {
             assertDamaged();
             store.objects.put(key, intact);
         }
+    }
+
+    @Test
+    void aReaderListsOnceAndFetchesSeveralManifestsAtATime() {
+        IntStream.range(0, 4).forEach(each -> run("create", 1));
+        List<String> listed = new CopyOnWriteArrayList<>();
+        CountDownLatch manifests = new CountDownLatch(4);
+        MemoryStore watched = new MemoryStore() {
+            @Override
+            public Stream<String> list(String prefix) {
+                listed.add(prefix);
+                return super.list(prefix);
+            }
+
+            @Override
+            public byte[] read(String key, long offset, int length) throws IOException {
+                if (key.contains("/manifest/")) {
+                    manifests.countDown();
+                    eventually(() -> assertEquals(0, manifests.getCount()));
+                }
+                return super.read(key, offset, length);
+            }
+        };
+        watched.objects.putAll(store.objects);
+
+        assertEquals(
+                4, BackupVerifier.verify(watched, progress -> {}).increments().size());
+        assertEquals(List.of("", "000005/"), listed, "all files, and whether an increment is unfinished");
+    }
+
+    @Test
+    void chunksComeInOrderWhileLaterFilesAreReadAhead() {
+        IntStream.range(0, 5).forEach(each -> run("create", 1));
+        List<ShardFile> files = new ArrayList<>();
+        BackupDirectory.open(new ObjectStorage(store))
+                .forEachIncrement(increment ->
+                        files.addAll(0, increment.files(increment.namespaces().get(0))));
+        CountDownLatch opened = new CountDownLatch(files.size());
+        List<Long> serials = new ArrayList<>();
+
+        ChunkReader.forEach(
+                files,
+                file -> {
+                    opened.countDown();
+                    eventually(() -> assertEquals(0, opened.getCount()));
+                    return file.runs();
+                },
+                chunk -> serials.add(chunk.content().getRuns(0).getFirstSerial()));
+
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L), serials);
     }
 
     @Test
