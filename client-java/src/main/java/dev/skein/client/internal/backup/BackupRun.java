@@ -21,7 +21,9 @@ import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.RecordBackupRequest;
 import dev.skein.proto.backup.v1.ShardRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -61,7 +63,7 @@ final class BackupRun {
         record(cluster, namespaces.stream().filter(each -> !each.hasBackupMs()).toList(), 0);
         Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
-            Map<String, List<ShardFile>> latest = writer.backup().read(BackupRun::latestFiles);
+            Map<String, ShardFile> latest = writer.backup().read(BackupRun::latestFiles);
             IncrementWriter increment = writer.nextIncrement();
             Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
             keys.map(pages -> increment.writeKeys(pages::forEachOrdered))
@@ -116,7 +118,7 @@ final class BackupRun {
     }
 
     private List<ShardCopy> copies(
-            IncrementWriter increment, List<Namespace> namespaces, Map<String, List<ShardFile>> latest) {
+            IncrementWriter increment, List<Namespace> namespaces, Map<String, ShardFile> latest) {
         double share = 1.0
                 / namespaces.stream()
                         .mapToInt(each -> each.getSpec().getShards())
@@ -124,7 +126,7 @@ final class BackupRun {
         List<ShardCopy> copies = new ArrayList<>();
         for (Namespace namespace : namespaces) {
             int shards = namespace.getSpec().getShards();
-            List<ShardFile> earlier = latest.getOrDefault(name(namespace), List.of());
+
             for (int shard = 0; shard < shards; shard++) {
                 ExportRequest request = ExportRequest.newBuilder()
                         .setNamespace(name(namespace))
@@ -133,18 +135,18 @@ final class BackupRun {
                         .setChunkBytes(chunkBytes(shards))
                         .setAllowStale(options.allowStale())
                         .build();
-                Optional<ShardFile> previous = Optional.ofNullable(earlier.size() == shards ? earlier.get(shard) : null)
-                        .filter(file -> file.record().getHeader().getNamespaceEpoch() == namespace.getEpoch());
                 BackupFile file = increment.shardFile(name(namespace), shard);
+                Optional<ShardFile> previous = Optional.ofNullable(latest.get(file.name()))
+                        .filter(last -> last.record().getHeader().getNamespaceEpoch() == namespace.getEpoch());
                 copies.add(new ShardCopy(request, previous, file, share));
             }
         }
         return copies;
     }
 
-    /** Also refuses to add to a backup that has lost a file. Only verification finds corrupt ones. */
-    private static Map<String, List<ShardFile>> latestFiles(BackupDirectory backup) {
-        Map<String, List<ShardFile>> latest = new HashMap<>();
+    /** By file name. Also refuses to add to a backup that has lost a file. Only verification finds corrupt ones. */
+    private static Map<String, ShardFile> latestFiles(BackupDirectory backup) {
+        Map<String, Deque<ShardFile>> histories = new HashMap<>();
         // Pruning drops a namespace that an increment does not list, so no chain of files may cross such an increment.
         Map<String, Long> unbroken = new HashMap<>();
         backup.forEachIncrement(increment -> {
@@ -157,10 +159,15 @@ final class BackupRun {
                 List<ShardFile> files = increment.files(namespace);
                 files.forEach(ShardFile::checkSize);
                 if (unbroken.containsKey(namespace.getSpec().getName())) {
-                    latest.putIfAbsent(namespace.getSpec().getName(), files);
+                    files.forEach(file -> histories
+                            .computeIfAbsent(file.path().name(), name -> new ArrayDeque<>())
+                            .addFirst(file));
                 }
             }
         });
+        Map<String, ShardFile> latest = new HashMap<>();
+        histories.forEach((name, files) ->
+                latest.put(name, ShardFile.linked(List.copyOf(files)).get(files.size() - 1)));
         return latest;
     }
 

@@ -1,20 +1,17 @@
 package dev.skein.client.internal.backup;
 
 import com.google.protobuf.ByteString;
+import dev.skein.client.internal.backup.format.ChannelListReader;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.replication.v1.ChannelState;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
 /** Looks up channels of a shard file in ascending order, to join it with another file in one pass. */
 final class ChannelCursor implements AutoCloseable {
 
-    private final Optional<ShardFileReader> reader;
-    private final Deque<ChannelState> ahead = new ArrayDeque<>();
+    private final Optional<ChannelListReader> reader;
     private ByteString name = ByteString.EMPTY;
     private List<ChannelState> records = List.of();
 
@@ -28,11 +25,8 @@ final class ChannelCursor implements AutoCloseable {
         if (!channel.equals(name)) {
             name = channel;
             records = new ArrayList<>();
-            while (hasNext()
-                    && ByteString.unsignedLexicographicalComparator()
-                                    .compare(ahead.element().getChannelBytes(), channel)
-                            <= 0) {
-                ChannelState next = ahead.remove();
+            while (hasNextUpTo(channel)) {
+                ChannelState next = reader.orElseThrow().next().getState();
                 if (next.getChannelBytes().equals(channel) && next.getParticipantsCount() == 0) {
                     records.add(next);
                 }
@@ -48,13 +42,14 @@ final class ChannelCursor implements AutoCloseable {
 
     @Override
     public void close() {
-        reader.ifPresent(ShardFileReader::close);
+        reader.ifPresent(ChannelListReader::close);
     }
 
-    private boolean hasNext() {
-        while (ahead.isEmpty() && reader.isPresent() && reader.get().hasNext()) {
-            ahead.addAll(reader.get().next().getChannelsList());
-        }
-        return !ahead.isEmpty();
+    private boolean hasNextUpTo(ByteString channel) {
+        return reader.isPresent()
+                && reader.get().hasNext()
+                && ByteString.unsignedLexicographicalComparator()
+                                .compare(reader.get().peek().getState().getChannelBytes(), channel)
+                        <= 0;
     }
 }

@@ -1,9 +1,9 @@
 package dev.skein.client.internal.backup;
 
 import com.google.protobuf.ByteString;
+import dev.skein.client.internal.backup.format.ChannelListReader;
 import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.RestoreLimits;
 import dev.skein.proto.admin.v1.ConsumerGroup;
@@ -128,9 +128,9 @@ final class ProgressImport {
     }
 
     private void forEachPending(ShardFile file, Consumer<ChannelProgress> target) {
-        try (ShardFileReader chunks = file.channels()) {
-            while (chunks.hasNext()) {
-                chunks.next().getPendingList().stream()
+        try (ChannelListReader channels = file.channels()) {
+            while (channels.hasNext()) {
+                channels.next().getPendingList().stream()
                         .filter(pending -> pending.getGeneration() == group.getGeneration()
                                 && pending.getGroup().equals(group.getSpec().getName()))
                         .forEach(pending -> pending.getChannelsList().forEach(target));

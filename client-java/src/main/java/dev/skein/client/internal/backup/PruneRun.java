@@ -6,17 +6,18 @@ import dev.skein.client.backup.PruneReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.BackupWriter;
+import dev.skein.client.internal.backup.format.ChannelListReader;
 import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.Increment;
 import dev.skein.client.internal.backup.format.IncrementWriter;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
 import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.ShardRecord;
+import dev.skein.proto.replication.v1.ChannelRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.time.Instant;
@@ -140,7 +141,9 @@ public final class PruneRun {
         for (int shard = 0; shard < merged.getShardsCount(); shard++) {
             int number = shard;
             List<ShardFile> chain = RestorePlan.chain(
-                    files.stream().map(each -> each.get(number)).toList(), files.size() - 1);
+                    ShardFile.linked(
+                            files.stream().map(each -> each.get(number)).toList()),
+                    files.size() - 1);
             BackupFile target = base.shardFile(name, shard);
             ShardRecord record = mergeShard(chain, target, last.manifest().getTimeMs(), merged.getSpec());
             // This is about to become the only copy.
@@ -158,14 +161,17 @@ public final class PruneRun {
         try (FileThreads readers = FileThreads.readers();
                 ShardFileWriter writer = ShardFileWriter.create(
                         target,
-                        last.record().getHeader().toBuilder().clearAfterIndex().build());
+                        last.record().getHeader().toBuilder()
+                                .clearAfterIndex()
+                                .clearChannelDelta()
+                                .build());
                 SourceShard source = new SourceShard(
                         plan,
                         Long.MAX_VALUE,
                         timeMillis,
                         new RestoreLosses(0, timeMillis),
                         bytes -> meter.add((double) bytes / fileBytes, 0, 0));
-                ShardFileReader channels = last.channels()) {
+                ChannelListReader channels = last.channels()) {
             source.start(readers, FileThreads.READERS);
             while (source.hasRun()) {
                 writer.write(nextChunk(source, chunkBytes));
@@ -175,11 +181,10 @@ public final class PruneRun {
                             chain,
                             ids -> writer.write(
                                     ExportChunk.newBuilder().addAllIds(ids).build()));
-            Optional<ShardRecord> record = Optional.empty();
             while (channels.hasNext()) {
-                record = writer.write(channels.next());
+                writer.write(nextChunk(channels, chunkBytes));
             }
-            return record.orElseThrow(() -> last.damaged("the last record is missing")).toBuilder()
+            return writer.write(channels.end()).orElseThrow().toBuilder()
                     .setThroughIndex(last.record().getThroughIndex())
                     .build();
         }
@@ -196,6 +201,16 @@ public final class PruneRun {
             messages += run.getBodiesCount();
         }
         meter.add(0, messages, bytes);
+        return chunk.build();
+    }
+
+    private static ExportChunk nextChunk(ChannelListReader channels, int chunkBytes) {
+        ExportChunk.Builder chunk = ExportChunk.newBuilder();
+        for (long bytes = 0; bytes < chunkBytes && channels.hasNext(); ) {
+            ChannelRecord record = channels.next();
+            chunk.addChannels(record.getState()).addAllPending(record.getPendingList());
+            bytes += record.getSerializedSize();
+        }
         return chunk.build();
     }
 

@@ -163,10 +163,9 @@ record RestorePlan(
         List<Long> times = generation.stream().map(Version::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         for (int shard = 0; shard < version.files.size(); shard++) {
-            List<ShardFile> files = new ArrayList<>();
-            for (Version each : generation) {
-                files.add(each.files.get(shard));
-            }
+            int number = shard;
+            List<ShardFile> files = ShardFile.linked(
+                    generation.stream().map(each -> each.files.get(number)).toList());
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
             shards.add(options.undoRemovals() ? asOf(files, times, until, note) : latest(files, times, until, note));

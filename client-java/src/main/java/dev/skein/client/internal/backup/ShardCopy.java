@@ -2,7 +2,9 @@ package dev.skein.client.internal.backup;
 
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.client.backup.BackupException;
 import dev.skein.client.internal.backup.format.BackupFile;
+import dev.skein.client.internal.backup.format.ChannelDelta;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
 import dev.skein.proto.backup.v1.ExportRequest;
@@ -12,9 +14,13 @@ import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Copies what is new in one shard into its file. A broken export continues at any replica. Used once. */
 final class ShardCopy {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShardCopy.class);
 
     /** Exports that may break in a row without adding a message. */
     private static final int BREAKS_MAX = 5;
@@ -26,6 +32,7 @@ final class ShardCopy {
     private @Nullable ShardFileWriter writer;
     private double reported;
     private int breaks;
+    private boolean allowsDelta;
 
     /**
      * @param shard the request, without a position
@@ -37,6 +44,7 @@ final class ShardCopy {
         this.previous = previous;
         this.file = file;
         this.share = share;
+        this.allowsDelta = previous.filter(ShardFile::acceptsDelta).isPresent();
     }
 
     ShardRecord run(BackupCalls calls, TransferMeter meter) {
@@ -51,6 +59,8 @@ final class ShardCopy {
                     if (broken.advice() == RetryAdvice.NEVER || ++breaks > BREAKS_MAX) {
                         throw broken;
                     }
+                } catch (BackupException failed) {
+                    startOverWithoutDelta(failed);
                 }
             }
         } finally {
@@ -61,8 +71,22 @@ final class ShardCopy {
         }
     }
 
+    /** The earlier channels may be corrupt, or pruning may have just replaced their files. */
+    private void startOverWithoutDelta(BackupException failed) {
+        if (failed.problem() != BackupException.Problem.DAMAGED
+                || writer == null
+                || !writer.header().getChannelDelta()) {
+            throw failed;
+        }
+        LOG.warn("copying all channels to {}, because the earlier ones cannot be read: {}", file, failed.getMessage());
+        allowsDelta = false;
+        writer.close();
+        writer = null;
+    }
+
     private boolean isUsable(ShardHeader header) {
-        return header.getNamespaceEpoch() == shard.getNamespaceEpoch()
+        return (allowsDelta || !header.getChannelDelta())
+                && header.getNamespaceEpoch() == shard.getNamespaceEpoch()
                 && header.getShard() == shard.getShard()
                 && (header.getAfterIndex() == 0
                         || previous.filter(last -> last.isContinuedBy(header)).isPresent());
@@ -89,16 +113,24 @@ final class ShardCopy {
     private ShardRecord copy(ExportRequest request, ExportStream stream, TransferMeter meter) {
         ExportChunk chunk = stream.next();
         ShardFileWriter target = writerFor(request, chunk.getEpoch());
-        while (true) {
-            Optional<ShardRecord> complete = target.write(chunk);
+        while (chunk.getChannelsCount() == 0 && !chunk.hasEnd()) {
+            target.write(chunk);
             if (chunk.getRunsCount() > 0) {
                 breaks = 0;
             }
             report(chunk, target.header().getAfterIndex(), meter);
-            if (complete.isPresent()) {
-                return complete.get();
-            }
             chunk = stream.next();
+        }
+        try (ChannelDelta delta =
+                target.header().getChannelDelta() ? new ChannelDelta(previous.orElseThrow(), target) : null) {
+            while (true) {
+                Optional<ShardRecord> complete = delta == null ? target.write(chunk) : delta.write(chunk);
+                report(chunk, target.header().getAfterIndex(), meter);
+                if (complete.isPresent()) {
+                    return complete.get();
+                }
+                chunk = stream.next();
+            }
         }
     }
 
@@ -117,6 +149,7 @@ final class ShardCopy {
                 .setShard(shard.getShard())
                 .setEpoch(epoch)
                 .setAfterIndex(continues ? request.getAfterIndex() : 0)
+                .setChannelDelta(allowsDelta && continues && request.getAfterIndex() != 0)
                 .build();
         writer = ShardFileWriter.create(file, header);
         return writer;

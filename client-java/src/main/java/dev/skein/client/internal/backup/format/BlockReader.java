@@ -19,7 +19,7 @@ final class BlockReader implements AutoCloseable {
     private final BackupFile.Source source;
     private final @Nullable FileDigest expected;
     private long size;
-    private FileDigest digest = Framing.start();
+    private FileDigest digest = Framing.start(Framing.VERSION);
 
     private BlockReader(BackupFile file, BackupFile.Source source, @Nullable FileDigest expected) {
         this.file = file;
@@ -125,10 +125,12 @@ final class BlockReader implements AutoCloseable {
         if (version == 0 || !header.equals(Framing.header(version))) {
             throw damaged("the file header is corrupt");
         }
-        if (version != Framing.VERSION) {
-            String text = Checks.text("format version", Integer.toUnsignedString(version), "" + Framing.VERSION);
+        if (version != Framing.VERSION && version != Framing.VERSION_WITH_DELTA) {
+            String text = Checks.text(
+                    "format version", Integer.toUnsignedString(version), "at most " + Framing.VERSION_WITH_DELTA);
             throw new BackupException(Problem.NEWER_FORMAT, file + ": " + text + "; use a later release of Skein");
         }
+        digest = Framing.start(version);
         size = checkSize(file, expected, source::size);
     }
 

@@ -25,9 +25,14 @@ final class BlockWriter implements AutoCloseable {
 
     /** Starts a file, or starts it over. */
     static BlockWriter create(BackupFile file) {
-        BlockWriter writer = new BlockWriter(file, FileErrors.attempt("create", file, file::create), Framing.start());
+        return create(file, Framing.VERSION);
+    }
+
+    static BlockWriter create(BackupFile file, int version) {
+        BlockWriter writer =
+                new BlockWriter(file, FileErrors.attempt("create", file, file::create), Framing.start(version));
         try {
-            writer.append(Framing.start(), Framing.header(Framing.VERSION));
+            writer.append(Framing.start(version), Framing.header(version));
             return writer;
         } catch (RuntimeException failed) {
             writer.close();

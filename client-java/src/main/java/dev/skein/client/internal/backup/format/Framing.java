@@ -18,6 +18,10 @@ import java.util.zip.CRC32C;
 final class Framing {
 
     static final int VERSION = 1;
+
+    /** Of a shard file with a delta of channels. All others keep the first version, which every release reads. */
+    static final int VERSION_WITH_DELTA = 2;
+
     static final int HEADER_BYTES = 16;
     static final int BLOCK_HEADER_BYTES = 12;
 
@@ -36,10 +40,10 @@ final class Framing {
     }
 
     /** The digest of a file without blocks. */
-    static FileDigest start() {
+    static FileDigest start(int version) {
         return FileDigest.newBuilder()
                 .setBytes(HEADER_BYTES)
-                .setChecksum(header(VERSION).getInt(HEADER_BYTES - Integer.BYTES))
+                .setChecksum(header(version).getInt(HEADER_BYTES - Integer.BYTES))
                 .build();
     }
 

@@ -2,17 +2,53 @@ package dev.skein.client.internal.backup.format;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.client.backup.BackupException;
+import dev.skein.proto.backup.v1.FileDigest;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ChannelState;
-import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** A complete shard file, with what its manifest says of it. */
-public record ShardFile(BackupFile path, ShardRecord record) {
+/**
+ * A complete shard file, with what its manifest says of it.
+ *
+ * @param earlierChannels for a file with a delta, once it is {@link #linked}: the last file with a complete list of
+ *     channels, and the later ones whose deltas are not empty
+ */
+public record ShardFile(BackupFile path, ShardRecord record, List<ShardFile> earlierChannels) {
+
+    /** Bounds the files that are read for one list of channels. */
+    static final int CHANNEL_FILES_MAX = 32;
+
+    public ShardFile(BackupFile path, ShardRecord record) {
+        this(path, record, List.of());
+    }
+
+    /** The files of one shard, oldest first, each with the earlier ones that its channels need. */
+    public static List<ShardFile> linked(List<ShardFile> files) {
+        List<ShardFile> linked = new ArrayList<>();
+        ShardFile previous = null;
+        for (ShardFile file : files) {
+            previous = file.hasDelta() && previous != null && previous.isContinuedBy(file.record.getHeader())
+                    ? new ShardFile(file.path, file.record, previous.channelFiles())
+                    : file;
+            linked.add(previous);
+        }
+        return linked;
+    }
+
+    /** Whether the next file may have a delta: the deltas so far are few, and smaller than their complete list. */
+    public boolean acceptsDelta() {
+        List<ShardFile> files = channelFiles();
+        return !files.isEmpty()
+                && files.size() < CHANNEL_FILES_MAX
+                && files.stream().skip(1).mapToLong(ShardFile::channelBytes).sum()
+                        < files.get(0).channelBytes();
+    }
 
     /** Takes runs, and may decode their bodies. */
     public interface RunConsumer {
@@ -72,25 +108,53 @@ public record ShardFile(BackupFile path, ShardRecord record) {
         return new ShardFileReader(this, ShardFileReader.Section.IDS);
     }
 
-    /** Opens the chunks with channels. The last chunk has the shard's summary. */
-    public ShardFileReader channels() {
-        return new ShardFileReader(this, ShardFileReader.Section.CHANNELS);
+    /** Opens all channels as of this file. */
+    public ChannelListReader channels() {
+        if (hasDelta() && earlierChannels.isEmpty()) {
+            throw damaged("it continues a file that the backup lacks");
+        }
+        return new ChannelListReader(
+                Stream.concat(earlierChannels.stream(), Stream.of(this)).toList());
     }
 
     /** Reads the channel records in the order of their names, and returns the shard's summary. */
     public ShardSummary forEachChannel(Consumer<ChannelState> target) {
-        ShardSummary summary = ShardSummary.getDefaultInstance();
-        try (ShardFileReader channels = channels()) {
+        try (ChannelListReader channels = channels()) {
             while (channels.hasNext()) {
-                ExportChunk chunk = channels.next();
-                chunk.getChannelsList().forEach(target);
-                summary = chunk.getEnd();
+                target.accept(channels.next().getState());
             }
+            return channels.end().getEnd();
         }
-        return summary;
     }
 
     public BackupException damaged(String what) {
         return FileErrors.damaged(path, what);
+    }
+
+    /** Opens the chunks with this file's own list or delta. The last chunk has the shard's summary. */
+    ShardFileReader ownChannels() {
+        return new ShardFileReader(this, ShardFileReader.Section.CHANNELS);
+    }
+
+    /** The part of the file that precedes the channels. */
+    FileDigest afterIds() {
+        return record.hasAfterIds() ? record.getAfterIds() : record.getBeforeChannels();
+    }
+
+    private boolean hasDelta() {
+        return record.getHeader().getChannelDelta();
+    }
+
+    private long channelBytes() {
+        return record.getFile().getBytes() - afterIds().getBytes();
+    }
+
+    /** What a delta after this file needs; empty if the backup lacks some of it. */
+    private List<ShardFile> channelFiles() {
+        if (hasDelta() && (earlierChannels.isEmpty() || record.getChangedChannels() == 0)) {
+            return earlierChannels;
+        }
+        return Stream.concat(earlierChannels.stream(), Stream.of(new ShardFile(path, record)))
+                .toList();
     }
 }

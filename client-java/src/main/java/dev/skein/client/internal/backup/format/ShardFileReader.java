@@ -21,7 +21,7 @@ public final class ShardFileReader implements AutoCloseable {
     ShardFileReader(ShardFile file, Section section) {
         ShardRecord record = file.record();
         blocks = BlockReader.open(file.path(), record.getFile());
-        FileDigest afterIds = record.hasAfterIds() ? record.getAfterIds() : record.getBeforeChannels();
+        FileDigest afterIds = file.afterIds();
         end = switch (section) {
             case RUNS -> record.getBeforeChannels().getBytes();
             case IDS -> afterIds.getBytes();

@@ -29,7 +29,8 @@ public final class ShardFileWriter implements AutoCloseable {
 
     /** Starts a file, or starts it over. */
     public static ShardFileWriter create(BackupFile file, ShardHeader header) {
-        BlockWriter blocks = BlockWriter.create(file);
+        BlockWriter blocks =
+                BlockWriter.create(file, header.getChannelDelta() ? Framing.VERSION_WITH_DELTA : Framing.VERSION);
         try {
             blocks.write(header);
             return new ShardFileWriter(blocks, start(header, blocks.digest()));
@@ -94,7 +95,8 @@ public final class ShardFileWriter implements AutoCloseable {
             blocks.write(chunk);
             record.setAfterIds(blocks.digest());
         }
-        if (chunk.getChannelsCount() > 0 || chunk.hasEnd()) {
+        if (chunk.getChannelsCount() > 0 || chunk.getChangedChannelsCount() > 0 || chunk.hasEnd()) {
+            record.setChangedChannels(record.getChangedChannels() + chunk.getChangedChannelsCount());
             blocks.write(chunk.toBuilder().clearRuns().build());
         }
         if (!chunk.hasEnd()) {
@@ -110,7 +112,7 @@ public final class ShardFileWriter implements AutoCloseable {
 
     /** Prepares for a new export after a broken one. */
     public void discardChannels() {
-        blocks.truncate(record.clearAfterIds().getBeforeChannels());
+        blocks.truncate(record.clearAfterIds().clearChangedChannels().getBeforeChannels());
     }
 
     @Override

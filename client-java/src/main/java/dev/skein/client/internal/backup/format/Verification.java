@@ -65,7 +65,7 @@ public final class Verification {
         ChunkReader.forEach(files, ShardFile::runs, this::checkRuns);
         ChunkReader.forEach(
                 files.stream().filter(file -> file.record().hasAfterIds()).toList(), ShardFile::ids, this::report);
-        ChunkReader.forEach(files, ShardFile::channels, this::checkChannels);
+        ChunkReader.forEach(files, ShardFile::ownChannels, this::checkChannels);
         fileBytesDone = before
                 + files.stream()
                         .mapToLong(file -> file.record().getFile().getBytes())
@@ -111,7 +111,9 @@ public final class Verification {
     }
 
     private void checkChannels(ChunkReader.Chunk chunk) {
-        for (ChannelState channel : chunk.content().getChannelsList()) {
+        List<ChannelState> channels = new ArrayList<>(chunk.content().getChannelsList());
+        chunk.content().getChangedChannelsList().forEach(record -> channels.add(record.getState()));
+        for (ChannelState channel : channels) {
             if (ByteString.unsignedLexicographicalComparator().compare(channel.getChannelBytes(), previousChannel)
                     < 0) {
                 throw chunk.file().damaged("channel " + channel.getChannel() + " is out of order");

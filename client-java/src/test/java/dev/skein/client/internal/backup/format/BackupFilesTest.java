@@ -109,10 +109,10 @@ class BackupFilesTest {
     @Test
     void aNewerFormatIsNeitherReadNorExtended() throws IOException {
         addIncrement(0, 1);
-        Files.write(root.resolve("catalog"), Framing.header(2).array(), StandardOpenOption.WRITE);
+        Files.write(root.resolve("catalog"), Framing.header(3).array(), StandardOpenOption.WRITE);
 
         BackupException refused = assertProblem(Problem.NEWER_FORMAT, () -> BackupVerifier.verify(root));
-        assertTrue(refused.getMessage().contains("format version: 2 (expected: 1)"), refused::getMessage);
+        assertTrue(refused.getMessage().contains("format version: 3 (expected: at most 2)"), refused::getMessage);
         assertProblem(Problem.NEWER_FORMAT, () -> addIncrement(1, 2));
     }
 
