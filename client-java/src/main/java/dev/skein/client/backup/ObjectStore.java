@@ -22,7 +22,10 @@ public interface ObjectStore {
     /** Creates or replaces an object. */
     void write(String key, byte[] bytes) throws IOException;
 
-    /** Writes only if {@link #version} would return this value, atomically. Returns whether it did. */
+    /**
+     * Writes only if {@link #version} would return this value, atomically. Returns whether it did. If a store refuses
+     * its own version, a backup tries that version without its quotes.
+     */
     boolean writeIf(String key, byte[] bytes, Optional<String> version) throws IOException;
 
     /** The keys that begin with a prefix, fetched as the stream is read. It may throw {@code UncheckedIOException}. */

@@ -24,17 +24,19 @@ import org.jspecify.annotations.Nullable;
  * consist of immutable {@link Part}s, and a conditional write of the catalog decides which writer's files count.
  */
 public final class ObjectStorage implements Storage {
-    private static final String PROBE = "probe";
+
     private static final int CATALOG_BYTES_MAX = 4 << 10;
     private static final int PRELOAD_BYTES_MAX = 1 << 20;
 
     private final ObjectStore store;
+    private ConditionalWrites writes;
 
     /** The parts of all files, listed once. Parts never change, so it can only lack files that were written later. */
     private @Nullable Map<String, List<Part>> listing;
 
     public ObjectStorage(ObjectStore store) {
         this.store = store;
+        this.writes = new ConditionalWrites(store, false);
     }
 
     @Override
@@ -64,19 +66,13 @@ public final class ObjectStorage implements Storage {
     public Closeable beginWriting() throws IOException {
         try (Stream<String> keys = store.list("")) {
             // Consoles show an object with the prefix itself as its key as a folder.
-            if (keys.anyMatch(key -> !key.isEmpty() && !key.equals(PROBE))
+            if (keys.anyMatch(key -> !key.isEmpty() && !key.equals(ConditionalWrites.PROBE))
                     && catalog().isEmpty()) {
                 throw new BackupException(
                         Problem.NOT_A_BACKUP, Checks.text("location", store, "an unused prefix or a Skein backup"));
             }
         }
-        // Some stores ignore conditions without an error.
-        byte[] probe = {0};
-        store.write(PROBE, probe);
-        if (store.writeIf(PROBE, probe, Optional.empty()) || store.writeIf(PROBE, probe, Optional.of("\"0\""))) {
-            throw new IOException(
-                    "the store ignores conditional writes (expected: support for If-Match and If-None-Match)");
-        }
+        writes = ConditionalWrites.probe(store);
         return () -> {};
     }
 
@@ -91,7 +87,7 @@ public final class ObjectStorage implements Storage {
         BlockWriter.writeFile(encoded, List.of(next));
         // A catalog never returns to an earlier content, so this version cannot be newer than what is compared.
         Optional<String> version = store.version(CATALOG);
-        return catalog().equals(expected) && store.writeIf(CATALOG, encoded.bytes(), version);
+        return catalog().equals(expected) && writes.writeIf(CATALOG, encoded.bytes(), version);
     }
 
     @Override

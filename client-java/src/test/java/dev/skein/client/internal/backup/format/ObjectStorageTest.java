@@ -174,6 +174,36 @@ class ObjectStorageTest {
     }
 
     @Test
+    void theProbeFindsOutWhetherAnEtagMustLoseItsQuotes() {
+        Storage storage = new ObjectStorage(quotingStore(true));
+        try (BackupWriter writer = BackupWriter.open(storage, "c")) {
+            continueAfter(0, writer, 10, 0);
+        }
+        assertEquals(1, BackupDirectory.open(storage).catalog().getIncrements());
+
+        Storage refusing = new ObjectStorage(quotingStore(false));
+        assertTrue(assertThrows(BackupException.class, () -> BackupWriter.open(refusing, "c"))
+                .getMessage()
+                .contains("with and without quotes"));
+    }
+
+    /** It never matches an ETag with quotes. */
+    private static MemoryStore quotingStore(boolean matchesUnquoted) {
+        return new MemoryStore() {
+            @Override
+            public Optional<String> version(String key) {
+                return super.version(key).map(tag -> '"' + tag + '"');
+            }
+
+            @Override
+            public boolean writeIf(String key, byte[] bytes, Optional<String> version) {
+                return (matchesUnquoted || version.isEmpty())
+                        && super.writeIf(key, bytes, version.map(tag -> '"' + tag + '"'));
+            }
+        };
+    }
+
+    @Test
     void aUsedPrefixAndAStoreWithoutConditionsAreRefused() {
         store.write("photo.jpg", new byte[1]);
         assertEquals(
