@@ -26,15 +26,15 @@ public interface BackupFile {
     /** Starts the file, or starts it over. */
     Sink create() throws IOException;
 
+    /** Continues the file after an intact prefix of what a source has read, which was opened without a digest. */
+    Sink continueAfter(Source read, FileDigest prefix) throws IOException;
+
     /** Reads a file. Used by one thread. */
     interface Source extends Closeable {
         long size() throws IOException;
 
         /** Reads some bytes; returns -1 at the end. */
         int read(ByteBuffer target, long position) throws IOException;
-
-        /** Continues the file after an intact prefix of what was read. */
-        Sink continueAfter(FileDigest prefix) throws IOException;
     }
 
     /** Writes a file. Used by one thread. */

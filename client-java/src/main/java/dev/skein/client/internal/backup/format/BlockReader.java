@@ -96,7 +96,8 @@ final class BlockReader implements AutoCloseable {
 
     /** Continues the file after an intact prefix, and discards the rest. */
     BlockWriter continueAfter(FileDigest prefix) {
-        return new BlockWriter(file, FileErrors.attempt("continue", file, () -> source.continueAfter(prefix)), prefix);
+        return new BlockWriter(
+                file, FileErrors.attempt("continue", file, () -> file.continueAfter(source, prefix)), prefix);
     }
 
     /** Checks the remaining blocks without decoding them. */

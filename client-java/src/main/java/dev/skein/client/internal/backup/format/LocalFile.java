@@ -3,13 +3,17 @@ package dev.skein.client.internal.backup.format;
 import dev.skein.proto.backup.v1.FileDigest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A file in a file system. */
+/** A file in a file system. In a copy of an object store, it is a directory of {@link Part}s, which is only read. */
 record LocalFile(Path path) implements BackupFile {
     @Override
     public String name() {
@@ -18,23 +22,35 @@ record LocalFile(Path path) implements BackupFile {
 
     @Override
     public Source open(@Nullable FileDigest expected) throws IOException {
-        return new Open(path, FileChannel.open(path, StandardOpenOption.READ));
+        return Files.isDirectory(path)
+                ? openParts(expected)
+                : new Open(FileChannel.open(path, StandardOpenOption.READ));
     }
 
     @Override
     public long size(FileDigest expected) throws IOException {
-        return Files.size(path);
+        return Files.isDirectory(path) ? openParts(expected).size() : Files.size(path);
     }
 
     @Override
     public Sink create() throws IOException {
-        return new Open(
-                path,
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.TRUNCATE_EXISTING));
+        if (Files.isDirectory(path)) {
+            delete();
+        }
+        return new Open(FileChannel.open(
+                path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING));
+    }
+
+    @Override
+    public Sink continueAfter(Source read, FileDigest prefix) throws IOException {
+        Open writing = new Open(FileChannel.open(path, StandardOpenOption.WRITE));
+        try {
+            writing.truncate(prefix);
+            return writing;
+        } catch (IOException failed) {
+            writing.close();
+            throw failed;
+        }
     }
 
     @Override
@@ -42,7 +58,37 @@ record LocalFile(Path path) implements BackupFile {
         return path.toString();
     }
 
-    private record Open(Path path, FileChannel channel) implements Source, Sink {
+    /** Does nothing if there is no such file. */
+    void delete() throws IOException {
+        if (Files.isDirectory(path)) {
+            for (Part part : parts()) {
+                Files.delete(path.resolveSibling(part.key()));
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    private PartReader openParts(@Nullable FileDigest expected) throws IOException {
+        if (expected == null) {
+            throw new NoSuchFileException("a file that can be continued");
+        }
+        return new PartReader(this::readPart, Part.chain(parts(), expected));
+    }
+
+    private List<Part> parts() throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.flatMap(file -> Part.parse(name() + "/" + file.getFileName()).stream())
+                    .toList();
+        }
+    }
+
+    private byte[] readPart(Part part, long offset, int length) throws IOException {
+        try (FileChannel file = FileChannel.open(path.resolveSibling(part.key()), StandardOpenOption.READ)) {
+            return Channels.newInputStream(file.position(offset)).readNBytes(length);
+        }
+    }
+
+    private record Open(FileChannel channel) implements Source, Sink {
         @Override
         public long size() throws IOException {
             return channel.size();
@@ -51,18 +97,6 @@ record LocalFile(Path path) implements BackupFile {
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             return channel.read(target, position);
-        }
-
-        @Override
-        public Sink continueAfter(FileDigest prefix) throws IOException {
-            Open writing = new Open(path, FileChannel.open(path, StandardOpenOption.WRITE));
-            try {
-                writing.truncate(prefix);
-                return writing;
-            } catch (IOException failed) {
-                writing.close();
-                throw failed;
-            }
         }
 
         @Override

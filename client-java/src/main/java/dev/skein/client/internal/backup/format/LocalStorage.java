@@ -121,7 +121,8 @@ public record LocalStorage(Path root) implements Storage {
     public void keepOnly(String directory, Map<String, FileDigest> files) {
         for (String name : names(root.resolve(directory))) {
             if (!files.containsKey(name) && !HARMLESS.contains(name)) {
-                delete(root.resolve(directory).resolve(name));
+                LocalFile file = new LocalFile(root.resolve(directory).resolve(name));
+                FileErrors.run("delete", file, file::delete);
             }
         }
     }

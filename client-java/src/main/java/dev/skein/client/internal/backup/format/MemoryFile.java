@@ -41,7 +41,7 @@ final class MemoryFile implements BackupFile, BackupFile.Source, BackupFile.Sink
 
     @Override
     public Sink create() {
-        return continueAfter(Part.START);
+        return continueAfter(this, Part.START);
     }
 
     @Override
@@ -55,7 +55,7 @@ final class MemoryFile implements BackupFile, BackupFile.Source, BackupFile.Sink
     }
 
     @Override
-    public Sink continueAfter(FileDigest prefix) {
+    public Sink continueAfter(Source read, FileDigest prefix) {
         truncate(prefix);
         return this;
     }

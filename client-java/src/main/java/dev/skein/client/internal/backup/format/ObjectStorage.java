@@ -31,8 +31,8 @@ public final class ObjectStorage implements Storage {
     private final ObjectStore store;
     private ConditionalWrites writes;
 
-    /** The parts of all files, listed once. Parts never change, so it can only lack files that were written later. */
-    private @Nullable Map<String, List<Part>> listing;
+    /** All objects, listed once. Files never change, so it can only lack those that were written later. */
+    private @Nullable Listing listing;
 
     public ObjectStorage(ObjectStore store) {
         this.store = store;
@@ -100,7 +100,7 @@ public final class ObjectStorage implements Storage {
     @Override
     public void keepOnly(String directory, Map<String, FileDigest> files) throws IOException {
         for (Map.Entry<String, List<Part>> file :
-                Part.list(store, directory + "/").entrySet()) {
+                Listing.of(store, directory + "/").parts().entrySet()) {
             Set<FileDigest> needed = new HashSet<>();
             Optional.ofNullable(files.get(file.getKey().substring(directory.length() + 1)))
                     .ifPresent(needed::add);
@@ -132,9 +132,9 @@ public final class ObjectStorage implements Storage {
         return store.toString();
     }
 
-    private synchronized Map<String, List<Part>> listing() throws IOException {
+    private synchronized Listing listing() throws IOException {
         if (listing == null) {
-            listing = Part.list(store, "");
+            listing = Listing.of(store, "");
         }
         return listing;
     }
@@ -149,16 +149,16 @@ public final class ObjectStorage implements Storage {
                     // Listed again below.
                 }
             }
-            return reader(Part.list(storage.store, key() + "/"), expected);
+            return reader(Listing.of(storage.store, key()), expected);
         }
 
         @Override
         public BackupFile preload() throws IOException {
-            List<Part> parts = storage.listing().getOrDefault(key(), List.of());
-            if (parts.size() != 1 || !parts.get(0).from().equals(Part.START)) {
+            Optional<String> object = storage.listing().onlyObject(key());
+            if (object.isEmpty()) {
                 return this;
             }
-            byte[] content = storage.store.read(parts.get(0).key(), 0, PRELOAD_BYTES_MAX);
+            byte[] content = storage.store.read(object.get(), 0, PRELOAD_BYTES_MAX);
             return content.length < PRELOAD_BYTES_MAX ? new MemoryFile(toString(), content) : this;
         }
 
@@ -175,12 +175,31 @@ public final class ObjectStorage implements Storage {
         }
 
         @Override
+        public Sink continueAfter(Source read, FileDigest prefix) throws IOException {
+            PartWriter writer = new PartWriter(storage.store, key(), ((PartReader) read).parts());
+            writer.truncate(prefix);
+            return writer;
+        }
+
+        @Override
         public String toString() {
             return storage + "/" + key();
         }
 
-        private PartReader reader(Map<String, List<Part>> parts, @Nullable FileDigest expected) throws IOException {
-            return new PartReader(storage.store, Part.chain(parts.getOrDefault(key(), List.of()), expected));
+        private PartReader reader(Listing listing, @Nullable FileDigest expected) throws IOException {
+            ObjectStore store = storage.store;
+            try {
+                return new PartReader(
+                        (part, offset, length) -> store.read(part.key(), offset, length),
+                        Part.chain(listing.partsOf(key()), expected));
+            } catch (NoSuchFileException noParts) {
+                if (expected == null || !listing.whole().contains(key())) {
+                    throw noParts;
+                }
+                return new PartReader(
+                        (part, offset, length) -> store.read(key(), offset, length),
+                        Part.chain(List.of(new Part(key(), Part.START, expected)), expected));
+            }
         }
 
         private String key() {

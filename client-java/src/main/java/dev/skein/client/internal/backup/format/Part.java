@@ -1,9 +1,6 @@
 package dev.skein.client.internal.backup.format;
 
-import dev.skein.client.backup.ObjectStore;
 import dev.skein.proto.backup.v1.FileDigest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,11 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +24,13 @@ record Part(String file, FileDigest from, FileDigest to) {
 
     private static final Pattern KEY = Pattern.compile("(.+)/(\\d{15})-(\\p{XDigit}{8})_(\\d{15})-(\\p{XDigit}{8})");
 
-    /** The parts below a prefix, by file. Other objects are ignored. */
-    static Map<String, List<Part>> list(ObjectStore store, String prefix) throws IOException {
-        try (Stream<String> keys = store.list(prefix)) {
-            return keys.map(KEY::matcher)
-                    .filter(Matcher::matches)
-                    .map(key -> new Part(key.group(1), digest(key, 2), digest(key, 4)))
-                    .filter(part -> part.from.getBytes() < part.to.getBytes())
-                    .collect(Collectors.groupingBy(Part::file));
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
-        }
+    /** Empty for a key that is no part's. */
+    static Optional<Part> parse(String text) {
+        Matcher key = KEY.matcher(text);
+        return key.matches()
+                ? Optional.of(new Part(key.group(1), digest(key, 2), digest(key, 4)))
+                        .filter(part -> part.from.getBytes() < part.to.getBytes())
+                : Optional.empty();
     }
 
     /**

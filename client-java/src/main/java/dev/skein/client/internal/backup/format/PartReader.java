@@ -1,9 +1,9 @@
 package dev.skein.client.internal.backup.format;
 
 import dev.skein.client.backup.ObjectStore;
-import dev.skein.proto.backup.v1.FileDigest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.NavigableMap;
 
 /** Reads a file from its {@link Part}s. It reads ahead in proportion to the blocks, which are small with many shards. */
@@ -14,13 +14,18 @@ final class PartReader implements BackupFile.Source {
     /** A restore reads all shards of a namespace at once. */
     private static final int AHEAD_BYTES_MAX = 256 << 10;
 
-    private final ObjectStore store;
+    /** Reads like {@link ObjectStore#read}. */
+    interface Ranges {
+        byte[] read(Part part, long offset, int length) throws IOException;
+    }
+
+    private final Ranges ranges;
     private final NavigableMap<Long, Part> parts;
     private byte[] window = {};
     private long windowStart;
 
-    PartReader(ObjectStore store, NavigableMap<Long, Part> parts) {
-        this.store = store;
+    PartReader(Ranges ranges, NavigableMap<Long, Part> parts) {
+        this.ranges = ranges;
         this.parts = parts;
     }
 
@@ -38,7 +43,7 @@ final class PartReader implements BackupFile.Source {
                 Math.max(AHEAD_BYTES_MIN, Math.min(AHEAD_BYTES_MAX, (long) AHEAD_BLOCKS * target.remaining()));
         if (position < windowStart || position >= windowStart + window.length) {
             Part part = parts.floorEntry(position).getValue();
-            window = store.read(part.key(), position - part.from().getBytes(), (int)
+            window = ranges.read(part, position - part.from().getBytes(), (int)
                     Math.min(target.remaining() + aheadBytes, part.to().getBytes() - position));
             windowStart = position;
         }
@@ -48,11 +53,9 @@ final class PartReader implements BackupFile.Source {
         return length == 0 ? -1 : length;
     }
 
-    @Override
-    public BackupFile.Sink continueAfter(FileDigest prefix) throws IOException {
-        PartWriter writer = new PartWriter(store, parts.firstEntry().getValue().file(), parts.values());
-        writer.truncate(prefix);
-        return writer;
+    /** The parts that it reads, in order. */
+    Collection<Part> parts() {
+        return parts.values();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.skein.client.internal.backup.format;
 
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,10 +24,13 @@ import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
@@ -36,6 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -201,6 +206,55 @@ class ObjectStorageTest {
                         && super.writeIf(key, bytes, version.map(tag -> '"' + tag + '"'));
             }
         };
+    }
+
+    @Test
+    void aCopyInADirectoryIsReadContinuedAndPruned(@TempDir Path root) throws IOException {
+        run("create", 5 << 20);
+        run("create", 1);
+        for (Map.Entry<String, byte[]> object : store.objects.entrySet()) {
+            Files.createDirectories(root.resolve(object.getKey()).getParent());
+            Files.write(root.resolve(object.getKey()), object.getValue());
+        }
+        Files.createDirectories(root.resolve("000003/chat.0"));
+        assertEquals(verify().increments(), BackupVerifier.verify(root).increments());
+
+        try (BackupWriter writer = BackupWriter.open(new LocalStorage(root), "c")) {
+            continueAfter(2, writer, 1, 0);
+        }
+        BackupPruner.prune(root, Instant.MAX, progress -> {});
+
+        assertEquals(
+                3,
+                BackupVerifier.verify(root)
+                        .increments()
+                        .get(0)
+                        .namespaces()
+                        .get(0)
+                        .messages());
+        assertFalse(Files.exists(root.resolve("000001")));
+    }
+
+    @Test
+    void aCopyOfADirectoryIsReadContinuedAndPruned(@TempDir Path root) throws IOException {
+        try (BackupWriter writer = BackupWriter.open(new LocalStorage(root), "c")) {
+            continueAfter(0, writer, 1 << 20, 0);
+        }
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                store.write(root.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
+            }
+        }
+        assertEquals(BackupVerifier.verify(root), verify());
+        byte[] intact = store.objects.get("000001/chat.0");
+        store.write("000001/chat.0", Arrays.copyOf(intact, intact.length - 1));
+        assertDamaged();
+        store.write("000001/chat.0", intact);
+
+        run("both", 1);
+
+        assertEquals(2, verify().increments().get(0).namespaces().get(0).messages());
+        assertFalse(store.objects.containsKey("000001/chat.0"));
     }
 
     @Test
