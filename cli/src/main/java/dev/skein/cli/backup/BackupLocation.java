@@ -1,8 +1,12 @@
 package dev.skein.cli.backup;
 
+import dev.skein.cli.output.Output;
 import dev.skein.client.backup.ObjectStore;
 import dev.skein.core.Checks;
+import dev.skein.core.TimeSource;
+import dev.skein.core.text.Durations;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,8 +29,15 @@ final class BackupLocation {
             description = "Put the bucket into the URL's path, as many self-hosted stores need.")
     private boolean pathStyle;
 
+    @Option(
+            names = "--s3-retry-for",
+            paramLabel = "DURATION",
+            description =
+                    "How long a request is repeated while the store is unavailable; 0: give up at once. Default: 5m.")
+    private String retryFor = "5m";
+
     /** Runs the operation that fits the location. */
-    <T> T use(Function<Path, T> inDirectory, Function<ObjectStore, T> inStore) {
+    <T> T use(Output output, Function<Path, T> inDirectory, Function<ObjectStore, T> inStore) {
         if (!URL.matcher(location).matches()) {
             return inDirectory.apply(Path.of(location));
         }
@@ -36,7 +47,14 @@ final class BackupLocation {
                 "DIR",
                 location.replaceFirst("//.*@", "//***@"),
                 "a directory, or s3://BUCKET/PREFIX");
-        try (S3Store store = new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle)) {
+        Duration patience = Durations.parseLimit("--s3-retry-for", retryFor);
+        S3Retries retries = new S3Retries(
+                patience,
+                TimeSource.system(),
+                Thread::sleep,
+                failure -> output.note("The store is unavailable; retrying for up to " + Durations.format(patience)
+                        + ": " + S3Store.describe(failure)));
+        try (S3Store store = new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle, retries)) {
             return inStore.apply(store);
         }
     }

@@ -49,6 +49,7 @@ final class CreateBackupCommand implements Runnable {
             String advice =
                     "This increment is unfinished; earlier ones are not affected. Run the command again to resume.";
             BackupReport increment = location.use(
+                    output,
                     directory -> progress.await(client.backups().create(directory, options), advice),
                     store -> progress.await(client.backups().create(store, options), advice));
             output.print(Increments.json(increment), Increments.table(List.of(increment)));

@@ -51,6 +51,7 @@ final class PruneBackupCommand implements Runnable {
         Duration period = Durations.parseLimit("--keep", keep);
         Instant from = period.isZero() ? Instant.MAX : Instant.now().minus(period);
         PruneReport report = location.use(
+                output,
                 directory -> BackupPruner.prune(directory, from, progress),
                 store -> BackupPruner.prune(store, from, progress));
         output.print(

@@ -98,6 +98,7 @@ final class RestoreBackupCommand implements Runnable {
             print(
                     output,
                     location.use(
+                            output,
                             directory -> progress.await(client.backups().restore(directory, options), advice),
                             store -> progress.await(client.backups().restore(store, options), advice)));
         }

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** A prefix in S3 or a compatible store. The AWS SDK finds the credentials, the region and the endpoint, and retries. */
+/** A prefix in S3 or a compatible store. The AWS SDK finds the credentials, the region and the endpoint. */
 final class S3Store implements ObjectStore, AutoCloseable {
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
@@ -34,9 +34,11 @@ final class S3Store implements ObjectStore, AutoCloseable {
     private final S3Client s3;
     private final String bucket;
     private final String root;
+    private final S3Retries retries;
 
     /** @param prefix without a slash at either end; may be empty */
-    S3Store(String bucket, String prefix, boolean pathStyle) {
+    S3Store(String bucket, String prefix, boolean pathStyle, S3Retries retries) {
+        this.retries = retries;
         this.bucket = bucket;
         this.root = prefix.isEmpty() ? "" : prefix + "/";
         try {
@@ -56,8 +58,8 @@ final class S3Store implements ObjectStore, AutoCloseable {
     @Override
     public byte[] read(String key, long offset, int length) throws IOException {
         try {
-            return s3.getObjectAsBytes(get ->
-                            get.bucket(bucket).key(root + key).range("bytes=" + offset + "-" + (offset + length - 1)))
+            return retries.call(() -> s3.getObjectAsBytes(get ->
+                            get.bucket(bucket).key(root + key).range("bytes=" + offset + "-" + (offset + length - 1))))
                     .asByteArrayUnsafe();
         } catch (NoSuchKeyException missing) {
             throw new NoSuchFileException(key);
@@ -71,7 +73,8 @@ final class S3Store implements ObjectStore, AutoCloseable {
     public Optional<String> version(String key) throws IOException {
         try {
             return Optional.of(
-                    s3.headObject(head -> head.bucket(bucket).key(root + key)).eTag());
+                    retries.call(() -> s3.headObject(head -> head.bucket(bucket).key(root + key)))
+                            .eTag());
         } catch (SdkException failed) {
             tolerate(failed, NOT_FOUND);
             return Optional.empty();
@@ -81,7 +84,7 @@ final class S3Store implements ObjectStore, AutoCloseable {
     @Override
     public void write(String key, byte[] bytes) throws IOException {
         try {
-            s3.putObject(put(key, bytes).build(), RequestBody.fromBytes(bytes));
+            retries.call(() -> s3.putObject(put(key, bytes).build(), RequestBody.fromBytes(bytes)));
         } catch (SdkException failed) {
             throw failure(failed);
         }
@@ -92,7 +95,7 @@ final class S3Store implements ObjectStore, AutoCloseable {
         PutObjectRequest.Builder put = put(key, bytes);
         version.ifPresentOrElse(put::ifMatch, () -> put.ifNoneMatch("*"));
         try {
-            s3.putObject(put.build(), RequestBody.fromBytes(bytes));
+            retries.call(() -> s3.putObject(put.build(), RequestBody.fromBytes(bytes)));
             return true;
         } catch (SdkException failed) {
             tolerate(failed, PRECONDITION_FAILED, CONFLICT);
@@ -112,7 +115,7 @@ final class S3Store implements ObjectStore, AutoCloseable {
     @Override
     public void delete(String key) throws IOException {
         try {
-            s3.deleteObject(delete -> delete.bucket(bucket).key(root + key));
+            retries.call(() -> s3.deleteObject(delete -> delete.bucket(bucket).key(root + key)));
         } catch (SdkException failed) {
             tolerate(failed, NOT_FOUND);
         }
@@ -130,8 +133,8 @@ final class S3Store implements ObjectStore, AutoCloseable {
 
     private ListObjectsV2Response page(String prefix, @Nullable String token) {
         try {
-            return s3.listObjectsV2(
-                    list -> list.bucket(bucket).prefix(root + prefix).continuationToken(token));
+            return retries.call(() -> s3.listObjectsV2(
+                    list -> list.bucket(bucket).prefix(root + prefix).continuationToken(token)));
         } catch (SdkException failed) {
             throw new UncheckedIOException(failure(failed));
         }
@@ -152,7 +155,7 @@ final class S3Store implements ObjectStore, AutoCloseable {
     }
 
     /** The SDK's own messages for missing settings list every provider that it tried. */
-    private static String describe(SdkException failure) {
+    static String describe(SdkException failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof S3Exception refused) {
             var details = refused.awsErrorDetails();

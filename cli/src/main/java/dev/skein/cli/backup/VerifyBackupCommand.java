@@ -39,6 +39,7 @@ final class VerifyBackupCommand implements Runnable {
                 new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
         ProgressLines progress = new ProgressLines(output);
         BackupContents backup = location.use(
+                output,
                 directory -> BackupVerifier.verify(directory, progress),
                 store -> BackupVerifier.verify(store, progress));
         output.print(
