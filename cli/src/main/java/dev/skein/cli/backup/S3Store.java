@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -21,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** A prefix in S3 or a compatible store. The AWS SDK finds the credentials, the region and the endpoint. */
+/** A prefix in S3 or a compatible store. The AWS SDK finds the region and the endpoint. */
 final class S3Store implements ObjectStore, AutoCloseable {
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
@@ -41,10 +43,14 @@ final class S3Store implements ObjectStore, AutoCloseable {
         this.retries = retries;
         this.bucket = bucket;
         this.root = prefix.isEmpty() ? "" : prefix + "/";
+        AwsSettings aws = AwsSettings.ofProcess();
+        Apache5HttpClient.Builder http = Apache5HttpClient.builder();
+        aws.trustManagers().ifPresent(trusted -> http.tlsTrustManagersProvider(() -> trusted));
         try {
             // Many compatible stores refuse the SDK's trailing checksums. Uploads carry Content-MD5 instead.
             s3 = S3Client.builder()
-                    .httpClientBuilder(Apache5HttpClient.builder())
+                    .httpClientBuilder(http)
+                    .credentialsProvider(aws.credentials())
                     .forcePathStyle(pathStyle)
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -154,7 +160,7 @@ final class S3Store implements ObjectStore, AutoCloseable {
         return new IOException(describe(cause), cause);
     }
 
-    /** The SDK's own messages for missing settings list every provider that it tried. */
+    /** The SDK's own message for a missing region lists every provider that it tried. */
     static String describe(SdkException failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof S3Exception refused) {
@@ -162,7 +168,8 @@ final class S3Store implements ObjectStore, AutoCloseable {
             return "HTTP " + refused.statusCode()
                     + (details == null || details.errorCode() == null
                             ? ""
-                            : " " + details.errorCode() + ": " + details.errorMessage())
+                            : " " + details.errorCode()
+                                    + (details.errorMessage() == null ? "" : ": " + details.errorMessage()))
                     + (refused.statusCode() == 403
                             ? " (expected: AWS credentials that may list, get, put and delete objects there)"
                             : "");
@@ -170,8 +177,12 @@ final class S3Store implements ObjectStore, AutoCloseable {
         if (message.startsWith("Unable to load region")) {
             return "AWS_REGION: missing (expected: the bucket's region, such as us-east-1, or a profile with one)";
         }
-        if (message.startsWith("Unable to load credentials from any")) {
-            return "AWS credentials: none found (expected: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role)";
+        if (message.startsWith(AwsSettings.CREDENTIALS)) {
+            return message;
+        }
+        if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(SSLHandshakeException.class::isInstance)) {
+            return message + "; to trust a private certificate authority, name its PEM file in AWS_CA_BUNDLE";
         }
         return message + "; check AWS_ENDPOINT_URL, and whether the store needs --s3-path-style";
     }
