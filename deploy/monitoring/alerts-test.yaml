@@ -93,3 +93,18 @@ tests:
           - {labels: '{alertname="SkeinKeySetUnreachable"}', value: 1}
           - {labels: '{alertname="SkeinBackupTooOld"}', value: 1}
           - {labels: '{alertname="SkeinClockWrong"}', value: 1}
+  # Only the namespace that exists and has never had a backup, and only after 25 hours.
+  - interval: 1m
+    input_series:
+      - series: 'skein_namespace_goal_met{namespace="never", job="skein", instance="a"}'
+        values: 1+0x1560
+      - series: 'skein_namespace_goal_met{namespace="saved", job="skein", instance="a"}'
+        values: 1+0x1560
+      - series: 'skein_namespace_backup_age_seconds{namespace="saved", job="skein", instance="a"}'
+        values: 60+0x1560
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 24h, exp_samples: []}
+      - expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
+        eval_time: 26h
+        exp_samples:
+          - {labels: '{alertname="SkeinBackupMissing", namespace="never"}', value: 1}

@@ -161,6 +161,16 @@ groups:
         annotations:
           summary: "Namespace {{ $labels.namespace }} has no complete backup from the last 25 hours."
           description: "Read the output of the last `skein backup create`."
+      # A job that never reaches the cluster, or that the cluster refuses, leaves no series. `>= 0` drops NaN.
+      - alert: SkeinBackupMissing
+        expr: >-
+          max by (job, namespace) (skein_namespace_goal_met >= 0)
+          unless max by (job, namespace) (skein_namespace_backup_age_seconds >= 0)
+        for: 25h
+        labels: {severity: warning}
+        annotations:
+          summary: "Namespace {{ $labels.namespace }} has never been backed up."
+          description: "Check that `skein backup create` runs and may connect. Silence this if it needs no backup."
   - name: skein-security
     rules:
       - alert: SkeinCertificateExpiring
