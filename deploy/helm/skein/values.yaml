@@ -149,12 +149,16 @@ backup:
   # The release that runs them. Default: the first of cluster.regions.
   region: ""
   schedule: "17 * * * *"
+  # Ends a job that is pending or stuck, because no later one starts before that. The next job resumes its work.
+  deadlineSeconds: 21600
   # More arguments of `create`, such as --keys or --namespace=chat.
   arguments: []
   # How far back a restore can go. Empty: the backup is never pruned.
   keep: 30d
   # Pruning rewrites a full copy.
   pruneSchedule: "47 3 * * 0"
+  # The same for pruning. It starts over, so allow for copying all data once.
+  pruneDeadlineSeconds: 172800
   # A Secret whose keys become variables: SKEIN_API_KEY, AWS_REGION, and the credentials unless a role provides them.
   secretName: skein-backup
   # An existing service account, for credentials from a role.

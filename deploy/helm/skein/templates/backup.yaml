@@ -9,9 +9,12 @@
 {{- $context := dict "settings" $backup }}
 {{- range $key, $value := pick . "Values" "Release" "Chart" }}{{ $_ := set $context $key $value }}{{ end }}
 {{- $location := ternary (list $backup.location "--s3-path-style") (list $backup.location) $backup.pathStyle }}
-{{- $jobs := list (list "backup" $backup.schedule (concat (list "create") $location $backup.arguments)) }}
+{{- $create := concat (list "create") $location $backup.arguments }}
+{{- $jobs := list (list "backup" $backup.schedule $create ($backup.deadlineSeconds | default 21600)) }}
 {{- with $backup.keep }}
-  {{- $jobs = append $jobs (list "prune" $backup.pruneSchedule (concat (list "prune" "--keep" .) $location)) }}
+  {{- $prune := concat (list "prune" "--keep" .) $location }}
+  {{- $deadline := $backup.pruneDeadlineSeconds | default 172800 }}
+  {{- $jobs = append $jobs (list "prune" $backup.pruneSchedule $prune $deadline) }}
 {{- end }}
 {{- range $jobs }}
 ---
@@ -26,6 +29,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 3
+      activeDeadlineSeconds: {{ index . 3 | int64 }}
       template:
         metadata:
           labels:

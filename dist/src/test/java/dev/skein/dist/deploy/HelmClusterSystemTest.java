@@ -125,12 +125,12 @@ class HelmClusterSystemTest {
         assertTrue(runJob("first", "backup").contains("full"));
         assertTrue(runJob("second", "backup").contains("incremental"));
         assertTrue(runJob("third", "prune").contains("Increments removed: 1"));
+        String deadlines = "{.items[*].spec.jobTemplate.spec.activeDeadlineSeconds}";
         assertEquals(
-                2,
-                host.shell("kubectl get cronjobs --output name")
+                "21600 172800",
+                host.shell("kubectl get cronjobs --output 'jsonpath=" + deadlines + "'")
                         .succeeded()
-                        .lines()
-                        .count());
+                        .strip());
     }
 
     @Test
