@@ -13,13 +13,14 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.RoomChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Preset;
 import dev.skein.client.backup.RestoreReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What stays removed when a restore undoes removals. */
+/** What stays removed when a restore goes back to an earlier state. */
 class UndoRemovalsIT extends SingleNodeBackups {
 
     @Test
@@ -118,8 +119,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
         change("erased:a", "zoe", Change.react(purged, "+1"));
         create("erased");
         Instant until = moment();
-        assertTrue(await(client.erasure().eraseUser("zoe", "", Duration.ofMinutes(2), progress -> {}))
-                .erased());
+        erase("zoe");
         await(client.deletions().delete(Deletion.of("erased:a", purged)));
         moment();
         changeRoom("erased:a", RoomChange.add("zoe"));
@@ -134,6 +134,45 @@ class UndoRemovalsIT extends SingleNodeBackups {
         assertTrue(hasNote(report, "erased users stay removed (3 in erased:a)"), report::toString);
         assertEquals("another zoe", folded("erased-latest:a").get(0).text());
         assertEquals(List.of("ann", "zoe"), users(ParticipantQuery.of("erased-latest:a")));
+    }
+
+    @Test
+    void aNamespaceThatWasDeletedBeforeAnErasureIsRestoredWithoutTheUser() {
+        createNamespace(NamespaceSpec.named("dropped").withShards(1).withChanges());
+        write("dropped:a", "yan", "personal");
+        long epoch = publish("dropped:a", "kept").epoch();
+        create("dropped");
+        await(client.admin().deleteNamespace("dropped", epoch));
+        erase("yan");
+        create("default");
+
+        restore(RESTORE.withNamespace("dropped"));
+
+        assertEquals("DELETED kept", texts(client, "dropped:a"));
+    }
+
+    @Test
+    void aMarkerThatWasReplacedBeforeItsUsersErasureStaysRemoved() {
+        createNamespace(
+                NamespaceSpec.builder("marks").preset(Preset.CHAT).build().withShards(1));
+        publish("marks:a", "1");
+        publish("marks:a", "2");
+        change("marks:a", "xia", Change.read(1));
+        create("marks");
+        Instant until = moment();
+        erase("xia");
+        moment();
+        change("marks:a", "xia", Change.read(2));
+        create("marks");
+
+        restore(RESTORE.withNewName("marks-copy").withUntil(until));
+
+        assertEquals("1 2 DELETED", texts(client, "marks-copy:a"));
+    }
+
+    private static void erase(String user) {
+        assertTrue(await(client.erasure().eraseUser(user, "", Duration.ofMinutes(2), progress -> {}))
+                .erased());
     }
 
     private RestoreReport undo(String namespace, Instant until) {

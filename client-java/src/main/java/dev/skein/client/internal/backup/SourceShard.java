@@ -148,12 +148,12 @@ final class SourceShard implements AutoCloseable {
         int start = 0;
         for (int i = 0; i < run.getBodiesCount(); i++) {
             long serial = run.getFirstSerial() + i;
-            boolean gone = RemovalTable.lastCause(applying, channel, serial) != null
-                    && !earlier.contains(run.getChannel(), serial);
+            boolean inGap = RemovalTable.lastCause(applying, channel, serial) != null;
+            boolean gone = inGap && !earlier.contains(run.getChannel(), serial);
             long ttlMillis = ttlMillis(run, i);
             if (gone
                     || ttlMillis <= expiredMillis - run.getTimeMs()
-                    || (withheld != null && withheld.withholds(run, i))) {
+                    || (withheld != null && withheld.withholds(run, i, inGap))) {
                 addSlice(run, start, i);
                 start = i + 1;
             } else if (ttlMillis <= losses.nowMillis - run.getTimeMs()) {

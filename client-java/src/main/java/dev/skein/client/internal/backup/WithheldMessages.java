@@ -45,16 +45,21 @@ final class WithheldMessages {
                 : List.of();
     }
 
-    /** Decides on a message that would otherwise be restored. Call it in log order. */
-    boolean withholds(MessageRun run, int ordinal) throws InvalidProtocolBufferException {
-        if (undone.isEmpty() && !late.removesMessages() && !erased.anySince(removalsMillis)) {
+    /**
+     * Decides on a message that would otherwise be restored. Call it in log order.
+     *
+     * @param inGap whether it is restored despite a gap. An erasure did not find it, so no gap tells of that erasure
+     */
+    boolean withholds(MessageRun run, int ordinal, boolean inGap) throws InvalidProtocolBufferException {
+        long sinceMillis = inGap ? run.getTimeMs() : Math.max(removalsMillis, run.getTimeMs());
+        if (undone.isEmpty() && !late.removesMessages() && !erased.anySince(sinceMillis)) {
             return false;
         }
         String channel = run.getChannel();
         long serial = run.getFirstSerial() + ordinal;
         MessageBody body = MessageBody.parseFrom(run.getBodies(ordinal));
-        boolean ofErasedUser = Authors.erasedWith(body).stream()
-                .anyMatch(user -> erased.isErasedSince(user, Math.max(removalsMillis, run.getTimeMs())));
+        boolean ofErasedUser =
+                Authors.erasedWith(body).stream().anyMatch(user -> erased.isErasedSince(user, sinceMillis));
         if (ofErasedUser
                 || late.removes(channel, serial, body.getChange())
                 || hasLostTarget(channel, body.getChange())) {
