@@ -17,6 +17,7 @@ import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.shard.read.EntryView;
 import dev.skein.wire.SectionView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -68,6 +69,29 @@ final class ProposerTest {
 
         proposer.proposeCleanup(round, 0);
         assertEquals(2, timer.submit(proposed::size).get());
+    }
+
+    @Test
+    void aCommandGetsBlockChecksumsOnRequest() throws InvalidProtocolBufferException {
+        List<ByteString> entries = new ArrayList<>();
+        ProposalLog log = new ProposalLog() {
+            @Override
+            public void propose(ByteBuffer entry, long expectedTerm, Proposal proposal) {
+                entries.add(ByteString.copyFrom(entry));
+            }
+        };
+        Proposer commands = new Proposer(() -> log, new LogClock(time), time, ByteBudget.ofHeap(), timer, () -> 0);
+        ByteString large = ShardEntry.newBuilder()
+                .addSections(PublishSection.parseFrom(section("x".repeat(5_000)).bytes()))
+                .build()
+                .toByteString();
+        commands.open(1);
+
+        commands.command(large, true, outcome -> {}, Error::getDefaultInstance);
+        commands.command(large, outcome -> {}, Error::getDefaultInstance);
+
+        assertTrue(EntryView.of(entries.get(0)).hasBlockChecksums());
+        assertFalse(EntryView.of(entries.get(1)).hasBlockChecksums());
     }
 
     @Test
