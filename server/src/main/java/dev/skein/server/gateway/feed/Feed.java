@@ -317,7 +317,7 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
 
     @Override
     public void sendInTurn(Runnable work) {
-parts.runInSlice(loop, Caller.connectionShareOf(caller), work);
+        parts.runInSlice(loop, Caller.connectionShareOf(caller), work);
     }
 
     @Override

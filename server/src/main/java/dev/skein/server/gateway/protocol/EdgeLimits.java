@@ -126,9 +126,9 @@ public final class EdgeLimits {
     public static final int PRESENCE_IN_FLIGHT_MAX = 8;
 
     /** Joins and leaves that wait for their session's time slice. Reached: 3008. */
-public static final int PRESENCE_EVENTS_WAITING_MAX = 4_096;
+    public static final int PRESENCE_EVENTS_WAITING_MAX = 4_096;
 
-/** Requests in one batch of the server API. More: HTTP 400. */
+    /** Requests in one batch of the server API. More: HTTP 400. */
     public static final int BATCH_MAX = 100;
 
     /** Channels of one broadcast of the server API. More: error 107. */

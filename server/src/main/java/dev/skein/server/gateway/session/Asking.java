@@ -34,7 +34,6 @@ import dev.skein.server.messaging.publish.EmojiSpelling;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loop;
-import dev.skein.server.runtime.loop.Turns;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import java.util.HashMap;
@@ -329,12 +328,16 @@ final class Asking {
         }
     }
 
-private <T> void readInTurn(int commandId, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
-new UserReads(parts, loop, session.credential(), () -> closed).run(read, (result, failure) -> wasRead(
-failure == null
-? () -> reply.accept(result)
-: () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure)))));
-}
+    private <T> void readInTurn(int commandId, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
+        new UserReads(parts, loop, session.credential(), () -> closed)
+                .run(
+                        read,
+                        (result, failure) -> wasRead(
+                                failure == null
+                                        ? () -> reply.accept(result)
+                                        : () -> session.client()
+                                                .refuse(commandId, Refusal.of(PeerErrors.ofRead(failure)))));
+    }
 
     private void wasRead(Runnable respond) {
         inFlight--;

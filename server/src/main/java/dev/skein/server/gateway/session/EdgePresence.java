@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.session;
 
-import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.edge.v1.ClientInfo;
@@ -17,6 +16,7 @@ import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.MemberPushes;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.presence.MemberFeeds;
@@ -44,12 +44,12 @@ final class EdgePresence {
     private final Loop loop;
     private final SessionParts session;
     private final Map<String, Being> channels = new HashMap<>();
-    
-/** Joins and leaves that wait for the user's time slice. Sessions share the lists of events. */
-private final List<Changes> waiting = new ArrayList<>(0);
 
-private int waitingEvents;
-private int inFlight;
+    /** Joins and leaves that wait for the user's time slice. Sessions share the lists of events. */
+    private final List<Changes> waiting = new ArrayList<>(0);
+
+    private int waitingEvents;
+    private int inFlight;
     private boolean closed;
 
     EdgePresence(EdgeParts parts, Loop loop, SessionParts session) {
@@ -143,35 +143,35 @@ private int inFlight;
                 .anyMatch(being -> being.member && being.place.channel().equals(full));
     }
 
-private void enqueue(Changes changes) {
-boolean scheduled = !waiting.isEmpty();
-if (waitingEvents > EdgeLimits.PRESENCE_EVENTS_WAITING_MAX) {
-session.client().close(Farewell.SLOW);
-return;
-}
-waiting.add(changes);
-waitingEvents += changes.events.size();
-if (!scheduled) {
-parts.runInSlice(loop, Caller.shareOf(session.credential().caller()), this::push);
-}
-}
+    private void enqueue(Changes changes) {
+        boolean scheduled = !waiting.isEmpty();
+        if (waitingEvents > EdgeLimits.PRESENCE_EVENTS_WAITING_MAX) {
+            session.client().close(Farewell.SLOW);
+            return;
+        }
+        waiting.add(changes);
+        waitingEvents += changes.events.size();
+        if (!scheduled) {
+            parts.runInSlice(loop, Caller.shareOf(session.credential().caller()), this::push);
+        }
+    }
 
-private void push() {
-MemberPushes encoded = session.pushes().members(session.client().codec());
-List<byte[]> pushes = new ArrayList<>(waitingEvents);
-for (Changes changes : waiting) {
-if (channels.get(changes.channel) == changes.being && changes.being.watch != null) {
-for (PresenceEvent each : changes.events) {
-if (each.kind() != PresenceEvent.Kind.UPDATED) {
-pushes.add(encoded.of(changes.channel, each));
-}
-}
-}
-}
-waiting.clear();
-waitingEvents = 0;
-session.client().push(pushes);
-}
+    private void push() {
+        MemberPushes encoded = session.pushes().members(session.client().codec());
+        List<byte[]> pushes = new ArrayList<>(waitingEvents);
+        for (Changes changes : waiting) {
+            if (channels.get(changes.channel) == changes.being && changes.being.watch != null) {
+                for (PresenceEvent each : changes.events) {
+                    if (each.kind() != PresenceEvent.Kind.UPDATED) {
+                        pushes.add(encoded.of(changes.channel, each));
+                    }
+                }
+            }
+        }
+        waiting.clear();
+        waitingEvents = 0;
+        session.client().push(pushes);
+    }
 
     // ---- asking
 
@@ -204,7 +204,10 @@ session.client().push(pushes);
         } else {
             inFlight++;
             Runnable read = () -> new UserReads(parts, loop, session.credential(), () -> closed)
-.run(question, (answer, failure) -> answered(commandId, failure == null ? answer : MemberReads.failed(failure)));
+                    .run(
+                            question,
+                            (answer, failure) ->
+                                    answered(commandId, failure == null ? answer : MemberReads.failed(failure)));
             new ReadHooks(parts, session)
                     .ask(commandId, new PartialRead<>(List.of(channel)), true, read, () -> inFlight--);
         }
@@ -238,7 +241,7 @@ session.client().push(pushes);
 
     private record Changes(String channel, Being being, List<PresenceEvent> events) {}
 
-/** The client's being in a channel. */
+    /** The client's being in a channel. */
     private static final class Being {
 
         private final Place place;
