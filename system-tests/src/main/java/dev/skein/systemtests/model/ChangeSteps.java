@@ -61,6 +61,9 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages, RoomSteps ro
         for (String channel : model.channels("")) {
             follow(channel, step.user());
         }
+        Change forget = Change.ofRoom(RoomChange.of(RoomChange.Action.FORGET, step.user()));
+        model.recordErasure(new Model.Erasure(
+                item -> names(item, step.user()) && !item.isByModerator(), messages.changeItem("", forget, false)));
         Disks.check(nodes, model);
         nodes.users().renew(step.user());
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * What a cluster holds, as the manual promises it. It knows no shards, logs or caches. Time moves in whole hours, and
@@ -26,7 +27,18 @@ public final class Model {
     /** The original of each dead letter, by the letter's serial. */
     private final Map<Long, Placed> originals = new HashMap<>();
 
+    /** In the order in which they happened. */
+    private final List<Erasure> erasures = new ArrayList<>();
+
     private int hour;
+
+    /**
+     * A user's erasure.
+     *
+     * @param removes whether it deletes a message
+     * @param forget the change that takes the user out of a room
+     */
+    public record Erasure(Predicate<Item> removes, Item forget) {}
 
     /** A message in its channel. */
     public record Placed(String channel, long serial, Item item) {}
@@ -178,6 +190,7 @@ public final class Model {
     /** What a backup or a stopped node keeps. */
     public Model snapshot() {
         Model copy = new Model();
+        copy.erasures.addAll(erasures);
         namespaces.forEach((name, namespace) -> copy.namespaces.put(name, namespace.copy()));
         groups.forEach((name, group) -> copy.groups.put(name, group.copyInto(group.namespace())));
         return copy;
@@ -186,6 +199,7 @@ public final class Model {
     /** A restore leaves out groups whose names are taken. Its rooms may come from the newest increment. */
     public void restore(Model backup, Model newest, String source, String target, boolean undoRemovals) {
         namespaces.put(target, backup.namespace(source).copy());
+        newest.erasures.stream().skip(backup.erasures.size()).forEach(erasure -> repeat(erasure, namespace(target)));
         NamespaceModel later = newest.namespaces.get(source);
         if (later != null && later.identity.equals(namespace(target).identity)) {
             namespace(target).takeRoomsOf(later, undoRemovals);
@@ -197,6 +211,22 @@ public final class Model {
             }
         });
         enforce();
+    }
+
+    /** A restore of an earlier backup repeats it. */
+    public void recordErasure(Erasure erasure) {
+        erasures.add(erasure);
+    }
+
+    private static void repeat(Erasure erasure, NamespaceModel namespace) {
+        for (ChannelModel channel : namespace.channels.values()) {
+            Map.copyOf(channel.readable()).forEach((serial, item) -> {
+                if (erasure.removes.test(item)) {
+                    channel.delete(serial, serial);
+                }
+            });
+            channel.room().append(0, erasure.forget);
+        }
     }
 
     /** A forced recovery from a stale node. Namespaces with a replica in another region lose nothing. */
