@@ -2,6 +2,7 @@ package dev.skein.core;
 
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,8 +11,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Ticks {
 
-    /** Time counts from the start of the process, so that the nodes of one machine are not all busy at once. */
-    private static final long STARTED_NANOS = System.nanoTime();
+    /** Each process has its own phase, so that nodes that start together on a machine are not all busy at once. */
+    private static final long ORIGIN_NANOS =
+            System.nanoTime() - ThreadLocalRandom.current().nextLong(TimeUnit.SECONDS.toNanos(1));
 
     private Ticks() {}
 
@@ -27,7 +29,7 @@ public final class Ticks {
 
     /** The clock whose multiples count. */
     public static long nanos() {
-        return System.nanoTime() - STARTED_NANOS;
+        return System.nanoTime() - ORIGIN_NANOS;
     }
 
     /** The time until the next multiple of a period. */
