@@ -7,8 +7,8 @@ import { showText, untrusted, userName } from './text.js';
 const shown = ({ text, hex, truncated }) => `${text ?? hex}${truncated ? '…' : ''}`;
 
 function memberRow({ user, client, info, data }) {
-  return el('tr', {}, ...[userName(user || '–'), untrusted(client), untrusted([info, data].map(shown).join(' ').trim())]
-    .map((text) => el('td', { class: 'wraps' }, text)));
+  const cells = [userName(user || '–'), untrusted(client), untrusted([info, data].map(shown).join(' ').trim())];
+  return el('tr', {}, ...cells.map((text) => el('td', { class: 'wraps' }, text)));
 }
 
 export class MemberList {

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What a message costs a replica's store. The counts are the same on every machine. A change that moves one by more than
- * a tenth must change its budget too, so that the cost is decided and not overlooked.
+ * What a message costs a replica's store. The counts are the same on every machine. A change that moves one by more
+ * than a tenth must change its budget too, so that the cost is decided and not overlooked.
  */
 class ApplyBudgetTest {
 
