@@ -130,9 +130,11 @@ public final class JRaftShardLog implements ShardLog {
 
     /** The earliest entry that can be compared with a leader's, and is committed: the snapshot's that the state came from, or the first of the log if later snapshots have cut that. */
     private static LogId earliestOf(JRaftRuntime runtime, String group, LogId installed) {
+        // JRaft forgets the installed snapshot's term with the next snapshot, which leaves the first index unchanged.
+        long uncut = Math.max(1, installed.getIndex());
         return runtime.nodeLog()
                 .find(group)
-                .filter(log -> log.firstIndex() > installed.getIndex() + 1 && log.firstIndex() <= log.committedIndex())
+                .filter(log -> log.firstIndex() > uncut && log.firstIndex() <= log.committedIndex())
                 .map(log -> new LogId(log.firstIndex(), log.termAt(log.firstIndex())))
                 .orElse(installed);
     }
