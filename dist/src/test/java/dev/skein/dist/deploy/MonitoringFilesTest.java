@@ -39,7 +39,12 @@ class MonitoringFilesTest {
             List<String> parts = List.of(key.split("[{,}]"));
             METRICS.put(parts.get(0), parts.subList(1, parts.size()));
             if (parts.contains("quantile")) {
-                METRICS.put(parts.get(0).replace("_seconds", "_duration_seconds_bucket"), List.of("le"));
+                METRICS.put(
+                        parts.get(0).replace("_seconds", "_duration_seconds_bucket"),
+                        parts.stream()
+                                .skip(1)
+                                .map(label -> label.equals("quantile") ? "le" : label)
+                                .toList());
             }
         }
     }

@@ -7,6 +7,7 @@ import dev.skein.replication.LeaderStages;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.runtime.metrics.PublishStage;
 import dev.skein.wire.Errors;
+import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import jdk.jfr.FlightRecorder;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,8 @@ final class PublishTrace {
     private int attempts;
     private long respondedNanos;
 
-    PublishTrace(long receivedNanos) {
-        this.receivedNanos = receivedNanos;
+    PublishTrace(LongSupplier nanoTime) {
+        this.receivedNanos = nanoTime.getAsLong();
         if (event != null) {
             event.begin();
         }

@@ -200,7 +200,7 @@ public final class Publisher {
     private PendingPublish accept(CheckedPublish publish, Consumer<PublishOutcome> reply) {
         inFlight++;
         bytesInFlight += publish.bytes();
-        PublishTrace trace = new PublishTrace(parts.time.nanoTime());
+        PublishTrace trace = new PublishTrace(parts.time::nanoTime);
         return new PendingPublish(publish, trace, outcome -> {
             inFlight--;
             bytesInFlight -= publish.bytes();

@@ -478,7 +478,7 @@ class PublishLaneTest {
     private void submit(long sequence, boolean repeatable, long timeoutMillis) {
         CheckedPublish publish = new CheckedPublish(SHARD, section(sequence), repeatable, timeoutMillis);
         lane.submit(new PendingPublish(
-                publish, new PublishTrace(loop.nanoTime()), outcome -> answers.add(sequence + " " + word(outcome))));
+                publish, new PublishTrace(loop::nanoTime), outcome -> answers.add(sequence + " " + word(outcome))));
     }
 
     private SectionView section(long sequence) {

@@ -31,7 +31,7 @@ class PublishTraceTest {
     }
 
     private static List<String> stages(LeaderStages leader) {
-        PublishTrace trace = new PublishTrace(100 * MILLI);
+        PublishTrace trace = new PublishTrace(() -> 100 * MILLI);
         trace.responded(new NodeId("a"), 130 * MILLI);
         List<String> stages = new ArrayList<>();
         trace.forEachStage(
