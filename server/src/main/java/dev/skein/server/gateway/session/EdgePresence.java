@@ -1,5 +1,7 @@
 package dev.skein.server.gateway.session;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.edge.v1.ClientInfo;
@@ -22,10 +24,16 @@ import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.presence.MemberFeeds;
 import dev.skein.server.messaging.presence.PresenceDesk.Place;
 import dev.skein.server.runtime.loop.Loop;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,14 +48,26 @@ final class EdgePresence {
 
     private static final Logger log = LoggerFactory.getLogger(EdgePresence.class);
 
+    /** Joins and leaves sent in one step of a time slice, about. */
+    private static final int EVENTS_PER_STEP = 512;
+
+    private static final long JOIN_RETRY_MILLIS = 250;
+
     private final EdgeParts parts;
     private final Loop loop;
     private final SessionParts session;
     private final Map<String, Being> channels = new HashMap<>();
 
     /** Joins and leaves that wait for the user's time slice. Sessions share the lists of events. */
-    private final List<Changes> waiting = new ArrayList<>(0);
+    private final Queue<Changes> waiting = new ArrayDeque<>(0);
 
+    /** Full names of the channels that it has entered. A channel of the default namespace has two names. */
+    private final Multiset<String> entered = HashMultiset.create(0);
+
+    /** Channels that it enters once its user's rate allows. */
+    private final Set<String> entering = new LinkedHashSet<>(0);
+
+    private boolean retriesEntering;
     private int waitingEvents;
     private int inFlight;
     private boolean closed;
@@ -72,6 +92,7 @@ final class EdgePresence {
         if (closed || place == null) {
             return;
         }
+        ended(channel);
         Being being = new Being(place, !Boolean.FALSE.equals(claims.member()));
         channels.put(channel, being);
         Boolean watches = claims.watches();
@@ -90,11 +111,33 @@ final class EdgePresence {
             });
         }
         if (being.member) {
-            enter(channel, place);
+            entering.add(channel);
+            enterWaiting();
         }
     }
 
+    private void enterWaiting() {
+        Iterator<String> next = entering.iterator();
+        while (next.hasNext() && parts.joins().take(share())) {
+            String channel = next.next();
+            next.remove();
+            enter(channel, Objects.requireNonNull(channels.get(channel)).place);
+        }
+        if (!entering.isEmpty() && !retriesEntering) {
+            retriesEntering = true;
+            loop.schedule(JOIN_RETRY_MILLIS, () -> {
+                retriesEntering = false;
+                enterWaiting();
+            });
+        }
+    }
+
+    private long share() {
+        return Caller.shareOf(session.credential().caller());
+    }
+
     private void enter(String channel, Place place) {
+        entered.add(place.channel());
         ClientInfo info = session.client().info(channel);
         PresenceEnter.Builder enter = PresenceEnter.newBuilder()
                 .setChannel(place.channel())
@@ -132,15 +175,12 @@ final class EdgePresence {
         if (being != null) {
             being.end();
         }
-        if (being != null && being.member && !isStillIn(being.place.channel())) {
+        if (being != null
+                && being.member
+                && !entering.remove(channel)
+                && entered.remove(being.place.channel(), 1) == 1) {
             parts.presence().leave(being.place, session.client().info().getClient());
         }
-    }
-
-    /** A channel of the default namespace has two names. */
-    private boolean isStillIn(String full) {
-        return channels.values().stream()
-                .anyMatch(being -> being.member && being.place.channel().equals(full));
     }
 
     private void enqueue(Changes changes) {
@@ -152,14 +192,16 @@ final class EdgePresence {
         waiting.add(changes);
         waitingEvents += changes.events.size();
         if (!scheduled) {
-            parts.runInSlice(loop, Caller.shareOf(session.credential().caller()), this::push);
+            parts.runInSlice(loop, share(), this::push);
         }
     }
 
     private void push() {
         MemberPushes encoded = session.pushes().members(session.client().codec());
-        List<byte[]> pushes = new ArrayList<>(waitingEvents);
-        for (Changes changes : waiting) {
+        List<byte[]> pushes = new ArrayList<>();
+        while (!waiting.isEmpty() && pushes.size() < EVENTS_PER_STEP) {
+            Changes changes = waiting.remove();
+            waitingEvents -= changes.events.size();
             if (channels.get(changes.channel) == changes.being && changes.being.watch != null) {
                 for (PresenceEvent each : changes.events) {
                     if (each.kind() != PresenceEvent.Kind.UPDATED) {
@@ -168,9 +210,10 @@ final class EdgePresence {
                 }
             }
         }
-        waiting.clear();
-        waitingEvents = 0;
         session.client().push(pushes);
+        if (!waiting.isEmpty()) {
+            parts.runInSlice(loop, share(), this::push);
+        }
     }
 
     // ---- asking

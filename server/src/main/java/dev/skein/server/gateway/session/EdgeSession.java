@@ -276,10 +276,12 @@ public final class EdgeSession implements Live {
      * arrived is answered, or a publish would have timed out.
      */
     public void gone() {
-        presence.close();
         credential.disconnected();
         shared.registry().lingers(this);
-        linger(parts.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(EdgeLimits.PUBLISH_TIMEOUT_MILLIS));
+        parts.runInSlice(loop, Caller.shareOf(credential.caller()), () -> {
+            presence.close();
+            linger(parts.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(EdgeLimits.PUBLISH_TIMEOUT_MILLIS));
+        });
     }
 
     private void linger(long untilNanos) {
