@@ -15,6 +15,7 @@ import dev.skein.client.RoomChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Preset;
 import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.backup.offline.BackupPruner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -168,6 +169,41 @@ class UndoRemovalsIT extends SingleNodeBackups {
         restore(RESTORE.withNewName("marks-copy").withUntil(until));
 
         assertEquals("1 2 DELETED", texts(client, "marks-copy:a"));
+    }
+
+    @Test
+    void aBanWhoseChangeWasDeletedStillHolds() {
+        createNamespace(NamespaceSpec.named("lost").withShards(1).withChanges().withParticipants());
+        changeRoom("lost:a", RoomChange.create(), RoomChange.add("eve"));
+        create("lost");
+        changeRoom("lost:a", RoomChange.ban("eve"));
+        long secret = write("lost:a", "ann", "not for eve");
+        Instant until = moment();
+        await(client.deletions().delete(Deletion.of("lost:a", secret - 1)));
+        create("lost");
+
+        RestoreReport report = undo("lost", until);
+
+        assertEquals(List.of("ann"), users(ParticipantQuery.of("lost-copy:a")));
+        assertEquals(List.of("eve"), users(ParticipantQuery.bannedFrom("lost-copy:a")));
+        assertTrue(hasNote(report, "are gone (1 in lost:a)"), report::toString);
+    }
+
+    @Test
+    void pruningDoesNotBringBackAUserOfANamespaceThatWasCopiedBeforeTheErasure() {
+        createNamespace(NamespaceSpec.named("stale").withShards(1).withChanges().withParticipants());
+        changeRoom("stale:a", RoomChange.create(), RoomChange.add("wen"));
+        write("stale:a", "wen", "personal");
+        create("stale");
+        erase("wen");
+        moment();
+        create("default");
+        BackupPruner.prune(backup, Instant.MAX, progress -> {});
+
+        restore(RESTORE.withNamespace("stale").withNewName("stale-copy"));
+
+        assertEquals(List.of(), folded("stale-copy:a"));
+        assertEquals(List.of("ann"), users(ParticipantQuery.of("stale-copy:a")));
     }
 
     private static void erase(String user) {

@@ -5,6 +5,8 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.RoomChanges;
@@ -35,9 +37,25 @@ final class LateChanges {
     private final Set<String> rooms = new HashSet<>();
     private final Set<Participant> participants = new HashSet<>();
 
-    LateChanges(RestorePlan.Shard plan, long untilMillis) {
+    /** The last settled serial of each room that lacks later messages, which may have changed it before the time. */
+    private final Map<String, Long> incomplete = new HashMap<>();
+
+    /** A channel's messages in the last file. */
+    private static final class Copied {
+        long untilThen;
+        long firstLater = Long.MAX_VALUE;
+    }
+
+    LateChanges(RestorePlan.Shard plan, long untilMillis, RestoreLosses losses) {
         if (plan.undoesRemovals()) {
+            Map<String, Copied> copied = new HashMap<>();
             ShardFile.forEachRun(List.of(plan.last()), run -> {
+                Copied channel = copied.computeIfAbsent(run.getChannel(), name -> new Copied());
+                if (run.getTimeMs() <= untilMillis) {
+                    channel.untilThen += run.getBodiesCount();
+                } else {
+                    channel.firstLater = Math.min(channel.firstLater, run.getFirstSerial());
+                }
                 for (int i = 0; i < run.getBodiesCount(); i++) {
                     MessageBody body = MessageBody.parseFrom(run.getBodies(i));
                     if (run.getTimeMs() <= untilMillis) {
@@ -49,6 +67,7 @@ final class LateChanges {
                     }
                 }
             });
+            findIncompleteRooms(plan, copied, losses);
         }
     }
 
@@ -71,15 +90,38 @@ final class LateChanges {
     }
 
     boolean changesSettings() {
-        return !rooms.isEmpty();
+        return !rooms.isEmpty() || !incomplete.isEmpty();
     }
 
     boolean changesSettings(String channel) {
-        return rooms.contains(channel);
+        return rooms.contains(channel) || incomplete.containsKey(channel);
     }
 
     boolean changesParticipant(String channel, String user) {
-        return participants.contains(new Participant(channel, user));
+        return incomplete.containsKey(channel) || participants.contains(new Participant(channel, user));
+    }
+
+    /** Whether a record of the last file applies. In an incomplete room, nobody joins by a change that is unknown. */
+    boolean applies(String channel, ParticipantRecord later) {
+        return participants.contains(new Participant(channel, later.getUser()))
+                || later.getJoinedSerial() <= incomplete.getOrDefault(channel, -1L);
+    }
+
+    private void findIncompleteRooms(RestorePlan.Shard plan, Map<String, Copied> copied, RestoreLosses losses) {
+        try (ChannelCursor settled = new ChannelCursor(plan.settled())) {
+            plan.last().forEachChannel(room -> {
+                List<ChannelState> before = room.hasRoom() ? settled.find(room.getChannelBytes()) : List.of();
+                if (!before.isEmpty() && before.get(0).hasRoom()) {
+                    Copied found = copied.getOrDefault(room.getChannel(), new Copied());
+                    long assigned = Math.min(room.getLastSerial(), found.firstLater - 1)
+                            - before.get(0).getLastSerial();
+                    if (assigned > found.untilThen) {
+                        incomplete.put(room.getChannel(), before.get(0).getLastSerial());
+                        losses.roomsNotUndone.add(room.getChannel(), 1);
+                    }
+                }
+            });
+        }
     }
 
     private void add(String channel, long serial, MessageBody body) {

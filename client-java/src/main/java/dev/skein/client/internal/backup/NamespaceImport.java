@@ -41,7 +41,7 @@ final class NamespaceImport {
             for (RestorePlan.Shard shard : plan.shards()) {
                 SourceShard source = new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report);
                 sources.add(source);
-                LateChanges late = new LateChanges(shard, untilMillis);
+                LateChanges late = new LateChanges(shard, untilMillis, losses);
                 source.withhold(new WithheldMessages(shard, untilMillis, erased, late, losses));
                 rooms.add(new RestoredRooms(shard, erased, late));
                 if (plan.spec().getRooms().hasCompactAfterMs()) {

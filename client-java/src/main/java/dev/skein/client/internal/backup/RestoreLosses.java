@@ -23,6 +23,9 @@ final class RestoreLosses {
     /** Messages that come back although their deletion may lie before the restored time. */
     final Shortfall deletedAtUnknownTime = new Shortfall();
 
+    /** Rooms that keep changes from the increment after the restored time. */
+    final Shortfall roomsNotUndone = new Shortfall();
+
     final long nowMillis;
 
     private final Shortfall tooOld = new Shortfall();
@@ -74,6 +77,9 @@ final class RestoreLosses {
                         withheld.note(
                                 "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"),
                         erased.note("messages of erased users stay removed"),
+                        roomsNotUndone.note(
+                                "rooms keep their later removals, bans, roles and settings, because messages that may"
+                                        + " have changed those before the restored time are gone"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"
                                 + " around the restored time, perhaps before it"))
                 .flatMap(note -> note)

@@ -72,9 +72,10 @@ final class RestoreRun {
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
                 .sum();
         ErasedUsers erased = new ErasedUsers(backup.lastIncrement());
-        if (options.undoRemovals() && !erased.isRecorded()) {
-            notes.add("users who were erased after the restored time come back, so erase them again: the last increment"
-                    + " was created below feature level 8, or without the permission admin");
+        if (options.until().isPresent() && !erased.isRecorded()) {
+            notes.add(
+                    "messages of users who were erased after the restored time can come back, so erase them again: the last increment"
+                            + " was created below feature level 8, or without the permission admin");
         }
         List<RestoreReport.Namespace> restored = new ArrayList<>();
         for (int i = 0; i < plans.size(); i++) {

@@ -2,6 +2,7 @@ package dev.skein.client.internal.backup;
 
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.ParticipantRecord;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -33,7 +34,10 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
             plan.settled()
                     .filter(file -> !file.equals(newest))
                     .ifPresent(file -> copy(
-                            file, channel -> true, (channel, user) -> !late.changesParticipant(channel, user), part -> {
+                            file,
+                            channel -> true,
+                            (channel, user) -> !late.changesParticipant(channel, user.getUser()),
+                            part -> {
                                 earlier.add(part.getChannel());
                                 target.accept(part);
                             }));
@@ -41,23 +45,23 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
         copy(
                 newest,
                 channel -> !earlier.contains(channel),
-                (channel, user) -> !earlier.contains(channel) || late.changesParticipant(channel, user),
+                (channel, user) -> !earlier.contains(channel) || late.applies(channel, user),
                 target);
     }
 
     private void copy(
             ShardFile file,
             Predicate<String> rooms,
-            BiPredicate<String, String> participants,
+            BiPredicate<String, ParticipantRecord> participants,
             Consumer<ChannelState> target) {
-        long copiedMillis = Math.max(file.record().getTimeMs(), plan.removalsMillis());
+        long copiedMillis = file.record().getTimeMs();
         file.forEachChannel(channel -> {
             ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
             if (channel.hasRoom() && rooms.test(channel.getChannel())) {
                 part.setRoom(channel.getRoom());
             }
             channel.getParticipantsList().stream()
-                    .filter(each -> participants.test(channel.getChannel(), each.getUser()))
+                    .filter(each -> participants.test(channel.getChannel(), each))
                     .filter(each -> !erased.isErasedSince(each.getUser(), copiedMillis))
                     .forEach(part::addParticipants);
             if (part.hasRoom() || part.getParticipantsCount() > 0) {

@@ -26,7 +26,10 @@ final class WithheldMessages {
 
     private final ErasedUsers erased;
     private final LateChanges late;
-    private final long removalsMillis;
+
+    /** The gaps cover the erasures that ended before this log time. Pruning keeps it, unlike an increment's time. */
+    private final long coveredMillis;
+
     private final RestoreLosses losses;
 
     /** The removals of the file after the settled one, if some may lie before the restored time. */
@@ -38,9 +41,10 @@ final class WithheldMessages {
             RestorePlan.Shard plan, long untilMillis, ErasedUsers erased, LateChanges late, RestoreLosses losses) {
         this.erased = erased;
         this.late = late;
-        this.removalsMillis = plan.removalsMillis();
+        this.coveredMillis =
+                plan.removals().map(file -> file.record().getTimeMs()).orElse(0L);
         this.losses = losses;
-        this.undone = plan.undoesRemovals() && removalsMillis < untilMillis
+        this.undone = plan.undoesRemovals() && plan.removalsMillis() < untilMillis
                 ? List.of(RemovalTable.of(plan.last()::forEachChannel))
                 : List.of();
     }
@@ -51,7 +55,7 @@ final class WithheldMessages {
      * @param inGap whether it is restored despite a gap. An erasure did not find it, so no gap tells of that erasure
      */
     boolean withholds(MessageRun run, int ordinal, boolean inGap) throws InvalidProtocolBufferException {
-        long sinceMillis = inGap ? run.getTimeMs() : Math.max(removalsMillis, run.getTimeMs());
+        long sinceMillis = inGap ? run.getTimeMs() : Math.max(coveredMillis, run.getTimeMs());
         if (undone.isEmpty() && !late.removesMessages() && !erased.anySince(sinceMillis)) {
             return false;
         }

@@ -142,6 +142,10 @@ public final class ChannelModel {
                 assigned.put(1L, later.assigned.firstEntry().getValue());
             }
             room = later.room.copy(lastSerial());
+        } else if (later.lastSerial() > lastSerial() && !later.readable.containsKey(lastSerial() + 1)) {
+            // The missing message may have been a removal before the restored time.
+            room = later.room.copy(lastSerial());
+            room.forgetJoinsAfter(lastSerial());
         }
     }
 

@@ -117,6 +117,16 @@ public final class RoomModel {
         return copy;
     }
 
+    void forgetJoinsAfter(long serial) {
+        Map.copyOf(seats).forEach((user, seat) -> {
+            if (seat.joinedSerial > serial) {
+                seats.remove(user);
+                mutedInHour.remove(user);
+                markedUnread.remove(user);
+            }
+        });
+    }
+
     private void apply(long serial, String author, RoomChange change) {
         String user = change.user().isEmpty() ? author : change.user();
         switch (change.action()) {

@@ -99,8 +99,14 @@ public final class ObjectStorage implements Storage {
     /** Two writers can cut the same bytes into different parts. Each part that may belong to the file therefore stays. */
     @Override
     public void keepOnly(String directory, Map<String, FileDigest> files) throws IOException {
-        for (Map.Entry<String, List<Part>> file :
-                Listing.of(store, directory + "/").parts().entrySet()) {
+        Listing listing = Listing.of(store, directory + "/");
+        // A copy of a directory brings the files of an unfinished increment as whole objects. They are written again.
+        for (String key : listing.whole()) {
+            if (!listing.partsOf(key).isEmpty()) {
+                store.delete(key);
+            }
+        }
+        for (Map.Entry<String, List<Part>> file : listing.parts().entrySet()) {
             Set<FileDigest> needed = new HashSet<>();
             Optional.ofNullable(files.get(file.getKey().substring(directory.length() + 1)))
                     .ifPresent(needed::add);
