@@ -110,7 +110,9 @@ final class EdgePresence {
                 }
             });
         }
-        if (being.member) {
+        if (being.member && entered.contains(place.channel())) {
+            enter(channel, place);
+        } else if (being.member) {
             entering.add(channel);
             enterWaiting();
         }

@@ -646,8 +646,12 @@ public final class EdgeSession implements Live {
         rpcs.rooms().close();
         early.clear();
         served.close();
-        channels.close();
-        presence.close();
+        channels.stopSending();
+        // A user's sessions can all end at once, as when their token expires.
+        parts.runInSlice(loop, Caller.shareOf(credential.caller()), () -> {
+            channels.closeAll();
+            presence.close();
+        });
         shared.ended().accept(this);
     }
 }

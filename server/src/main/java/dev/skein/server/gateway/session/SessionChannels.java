@@ -174,10 +174,8 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         channels.clear();
     }
 
-    /** The same, and nothing is sent any more. */
-    void close() {
+    void stopSending() {
         pump.close();
-        closeAll();
     }
 
     // ---- what the service says
