@@ -54,9 +54,14 @@
     <delete dir="${output}"/>
     <uncompressed jar="lib/skein-proto-*.jar"/>
     <uncompressed jar="lib/proto-google-common-protos-*.jar"/>
+    <uncompressed jar="lib/grpc-services-*.jar"/>
     <uncompressed jar="lib/tools/skein-client-*.jar"/>
     <uncompressed jar="lib/s3/s3-*.jar"/>
     <uncompressed jar="lib/s3/regions-*.jar"/>
+    <uncompressed jar="lib/s3/sdk-core-*.jar"/>
+    <uncompressed jar="lib/s3/sso-*.jar"/>
+    <uncompressed jar="lib/s3/ssooidc-*.jar"/>
+    <uncompressed jar="lib/s3/sts-*.jar"/>
     <platform id="linux-x86_64" rocksdb="linux64.so" zstd="linux/amd64"/>
     <platform id="linux-aarch64" rocksdb="linux-aarch64.so" zstd="linux/aarch64"/>
     <platform id="macos-x86_64" rocksdb="osx-x86_64.jnilib" zstd="darwin/x86_64"/>
