@@ -29,11 +29,12 @@ const charts = [
   new Chart(byId('charts'), 'Publish to delivery', [
     ['99th percentile', 'deliveryP99Ms', 'series-d'], ['median', 'deliveryP50Ms', 'series-a'],
   ], milliseconds, 5),
+  new Chart(byId('charts'), 'Clients of this node', [['clients', 'sessions', 'series-c']], (value) => String(Math.round(value)), 4),
   new Chart(byId('charts'), 'Stages of a publish, 99th percentile',
     ['forwarded', 'proposed', 'synced', 'committed', 'applied', 'answered', 'delivered']
       .map((stage, index) => [stage, `${stage}StageP99Ms`, `series-${'abcdefg'[index]}`]), milliseconds, 5),
-  new Chart(byId('charts'), 'Clients of this node', [['clients', 'sessions', 'series-c']], (value) => String(Math.round(value)), 4),
 ];
+charts.at(-1).node.classList.add('wide');
 
 // ---- what is shown
 
