@@ -119,14 +119,23 @@ class SickDiskSystemTest {
         assertEquals(2, publish(2));
         sayToAll("free=1000000");
         eventually(() -> NODES.forEach(node -> assertTrue(node(node).getDisk().startsWith("bytes free: 1000000 "))));
-        SkeinException refused = refusal();
+        // A leader accepts publishes until it learns that no other replica has room, so these may be stored.
+        eventually(() -> assertFalse(refusal("early").outcomeUnknown()));
+        SkeinException refused = refusal("too much");
+        assertFalse(refused.outcomeUnknown());
         assertEquals(Reason.DISK_FULL, refused.reason());
         assertTrue(refused.getMessage().contains("bytes free: 1000000 (expected: at least "), refused.getMessage());
 
         sayToAll(PLENTY);
         eventually(() -> NODES.forEach(node -> assertEquals("", node(node).getDisk())));
-        assertEquals(3, publish(3));
-        assertHistory(3);
+        int last = (int) publish(3);
+        assertHistory(last);
+        assertEquals(
+                List.of("message 1", "message 2", "message 3"),
+                client.blocking().history(HistoryQuery.oldestFirst(channel)).messages().stream()
+                        .map(Message::text)
+                        .filter(text -> !text.equals("early"))
+                        .toList());
     }
 
     @Test
@@ -181,9 +190,9 @@ class SickDiskSystemTest {
         return receipt.serial();
     }
 
-    private SkeinException refusal() {
+    private SkeinException refusal(String text) {
         ExecutionException failed =
-                assertThrows(ExecutionException.class, () -> client.publish(channel, OutgoingMessage.of("too much"))
+                assertThrows(ExecutionException.class, () -> client.publish(channel, OutgoingMessage.of(text))
                         .get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS));
         return (SkeinException) failed.getCause();
     }
