@@ -111,7 +111,12 @@ final class EdgePresence {
             });
         }
         if (being.member && entered.contains(place.channel())) {
-            enter(channel, place);
+            // It is present under the channel's other name. Beyond the rate, that name's info stays.
+            if (parts.joins().take(share())) {
+                enter(channel, place);
+            } else {
+                entered.add(place.channel());
+            }
         } else if (being.member) {
             entering.add(channel);
             enterWaiting();

@@ -612,6 +612,13 @@ public final class EdgeSession implements Live {
         }
     }
 
+    /** Releases the subscriptions at once: the registry evicts the user's sessions until enough are free. */
+    @Override
+    public void evict(dev.skein.proto.error.v1.Error reason) {
+        Live.super.evict(reason);
+        channels.closeAll();
+    }
+
     @Override
     public long openedNanos() {
         return openedNanos;

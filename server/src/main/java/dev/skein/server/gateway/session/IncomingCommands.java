@@ -5,15 +5,18 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a session's frames one by one in the user's time slices. A client that sends faster than that gets backpressure:
+ * Runs a session's commands one by one in the user's time slices. A client that sends faster gets backpressure:
  * its socket is not read. Only bytes wait, because decoded commands can be many times larger. Owned by the loop.
  */
 final class IncomingCommands {
@@ -22,6 +25,8 @@ final class IncomingCommands {
 
     /** What a waiting frame costs beside its bytes, so that tiny ones are bounded too. */
     private static final int FRAME_OVERHEAD_BYTES = 64;
+
+    private static final InputStream NO_REST = InputStream.nullInputStream();
 
     /** Takes the commands. */
     interface Session {
@@ -41,8 +46,11 @@ final class IncomingCommands {
     private final CommandBacklogs backlogs;
     private final Session session;
     private final Queue<byte[]> frames = new ArrayDeque<>(1);
-    private Iterator<Command> commands = Collections.emptyIterator();
+    /** The commands of the current frame that wait for later steps, length-delimited. They count as frame bytes. */
+    private InputStream rest = NO_REST;
+
     private int frameBytes;
+    private int restBytes;
     private int undecodedBytes;
     private long chargedShare;
     private long chargedBytes;
@@ -91,8 +99,9 @@ final class IncomingCommands {
 
     void dropWaiting() {
         frames.clear();
+        rest = NO_REST;
+        restBytes = 0;
         frameBytes = 0;
-        commands = Collections.emptyIterator();
         limit();
     }
 
@@ -104,13 +113,12 @@ final class IncomingCommands {
                     malformed.exceedsLimit()
                             ? Farewell.BAD_REQUEST.because(String.valueOf(malformed.getMessage()))
                             : Farewell.BAD_REQUEST);
-        } catch (RuntimeException defect) {
+        } catch (IOException | RuntimeException defect) {
             log.error("a client's command failed", defect);
             session.close(Farewell.INTERNAL);
         }
-        commands = Collections.emptyIterator();
         limit();
-        stepping = !frames.isEmpty();
+        stepping = restBytes > 0 || !frames.isEmpty();
         if (stepping) {
             session.runInSlice(this::step);
         } else {
@@ -118,22 +126,51 @@ final class IncomingCommands {
         }
     }
 
-    private void runNext() throws BadFrameException {
+    /** Runs one command. A frame can hold thousands, and other users take their turns between them. */
+    private void runNext() throws BadFrameException, IOException {
+        if (restBytes > 0) {
+            session.handle(takeFromRest());
+            return;
+        }
         byte[] frame = frames.poll();
-        if (frame != null) {
-            frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
-            if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(frame)) {
-                // The session goes on until the connection has closed, so earlier publishes are stored.
-                refusing = true;
-                dropWaiting();
-                transport.close(Farewell.TOO_BIG);
-                return;
-            }
-            commands = transport.codec().decode(frame).iterator();
+        if (frame == null) {
+            return;
         }
-        while (commands.hasNext()) {
-            session.handle(commands.next());
+        frameBytes -= frame.length + FRAME_OVERHEAD_BYTES;
+        if (frame.length > EdgeLimits.FRAME_BYTES_MAX && !transport.isEmulated() && !onlySubscribes(frame)) {
+            // The session goes on until the connection has closed, so earlier publishes are stored.
+            refusing = true;
+            dropWaiting();
+            transport.close(Farewell.TOO_BIG);
+            return;
         }
+        List<Command> decoded = transport.codec().decode(frame);
+        if (decoded.size() > 1) {
+            keepAsRest(decoded.subList(1, decoded.size()));
+        }
+        if (!decoded.isEmpty()) {
+            session.handle(decoded.get(0));
+        }
+    }
+
+    private void keepAsRest(List<Command> decoded) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (Command command : decoded) {
+            command.writeDelimitedTo(bytes);
+        }
+        rest = new ByteArrayInputStream(bytes.toByteArray());
+        restBytes = bytes.size();
+        frameBytes += restBytes;
+    }
+
+    private Command takeFromRest() throws IOException {
+        Command next = Command.parseDelimitedFrom(rest);
+        if (rest.available() == 0) {
+            rest = NO_REST;
+            frameBytes -= restBytes;
+            restBytes = 0;
+        }
+        return next;
     }
 
     /** SDKs put all subscribes of a reconnect into one frame. */

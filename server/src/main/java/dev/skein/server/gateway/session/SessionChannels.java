@@ -15,6 +15,7 @@ import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.Subscription;
 import dev.skein.server.messaging.summary.SharedSummary;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The channels that a session follows. Owned by the session's loop. */
 final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Subscriptions {
+
+    private static final int CHECKS_PER_STEP = 16;
 
     private final EdgeParts parts;
     private final SessionParts session;
@@ -37,6 +40,8 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
 
     /** Whether there may be one whose terms end before the session. */
     private boolean mayEnd;
+
+    private boolean checking;
 
     SessionChannels(
             EdgeParts parts, SessionParts session, EdgePresence presence, Pump pump, Consumer<String> answered) {
@@ -146,11 +151,23 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         return pump.isHeldUp();
     }
 
-    /** Looks whether terms still hold. */
+    /** Checks the subscriptions' terms in the user's time slice, because all of them can expire at once. */
     void tick() {
-        if (mayEnd) {
-            long wall = parts.time().wallMillis();
-            List.copyOf(channels.values()).forEach(each -> each.tick(wall));
+        if (mayEnd && !checking) {
+            checking = true;
+            sendInTurn(() -> check(List.copyOf(channels.values()).iterator()));
+        }
+    }
+
+    private void check(Iterator<EdgeSubscription> unchecked) {
+        checking = false;
+        long wall = parts.time().wallMillis();
+        for (int i = 0; i < CHECKS_PER_STEP && mayEnd && unchecked.hasNext(); i++) {
+            unchecked.next().tick(wall);
+        }
+        if (mayEnd && unchecked.hasNext()) {
+            checking = true;
+            sendInTurn(() -> check(unchecked));
         }
     }
 
@@ -175,6 +192,7 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     }
 
     void stopSending() {
+        mayEnd = false;
         pump.close();
     }
 

@@ -13,6 +13,8 @@ import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.loopback.ManualLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class IncomingCommandsTest implements Transport, IncomingCommands.Session {
@@ -30,14 +32,40 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     private boolean paused;
 
     @Test
-    void framesRunOneAtATimeAndInOrder() {
+    void commandsRunOneAtATimeAndInOrder() {
         receive("{\"id\":1}\n{\"id\":2}");
         receive("{\"id\":3}");
 
         slices.runOnePass();
-        assertEquals(List.of(1, 2), handled);
+        assertEquals(List.of(1), handled);
         slices.run();
         assertEquals(List.of(1, 2, 3), handled);
+    }
+
+    @Test
+    void aFrameOfManyCommandsRunsInStepsBeforeTheNextFrame() {
+        List<Integer> ids = IntStream.range(100, 200).boxed().toList();
+        receive(ids.stream().limit(99).map(id -> "{\"id\":" + id + "}").collect(Collectors.joining("\n")));
+        receive("{\"id\":199}");
+
+        while (!commands.isIdle()) {
+            int before = handled.size();
+            slices.runOnePass();
+            assertTrue(handled.size() - before <= 1, handled::toString);
+        }
+
+        assertEquals(ids, handled);
+        assertTrue(backlogs.add(EVE, EdgeLimits.USER_BACKLOG_BYTES_MAX));
+    }
+
+    @Test
+    void aRefusalDropsTheLaterStepsOfItsFrame() {
+        receive("{\"id\":" + REFUSED + "}" + "\n{\"id\":2}".repeat(100));
+
+        slices.run();
+
+        assertEquals(List.of(REFUSED), handled);
+        assertTrue(backlogs.add(EVE, EdgeLimits.USER_BACKLOG_BYTES_MAX));
     }
 
     @Test
