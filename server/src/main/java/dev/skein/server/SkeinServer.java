@@ -79,7 +79,7 @@ public final class SkeinServer implements AutoCloseable {
     private static final long CLOCK_CHECK_MILLIS = 500;
     private static final long SAMPLE_MILLIS = 1_000;
     private static final long ISOLATION_CHECK_MILLIS = 250;
-    private static final long DISK_CHECK_MILLIS = 100;
+    private static final long DISK_CHECK_MILLIS = 200;
 
     /** How long clients are kept out of a node that doesn't know the namespaces yet, so that it denies none that exists. */
     private static final Duration NAMESPACES_PATIENCE = Duration.ofSeconds(10);

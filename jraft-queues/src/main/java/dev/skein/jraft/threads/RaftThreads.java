@@ -109,6 +109,12 @@ public final class RaftThreads implements Executor {
         woken.forEach(Worker::go);
     }
 
+    /** Whether a task is waiting or running, or was taken less than so long ago. */
+    public synchronized boolean wasUsedWithin(long nanos) {
+        Worker last = resting.peek();
+        return !awake.isEmpty() || !waiting.isEmpty() || (last != null && System.nanoTime() - last.takenNanos < nanos);
+    }
+
     /** Whether the caller is one of these threads. */
     public boolean isCurrent() {
         return Thread.currentThread() instanceof Worker worker && worker.isOf(this);

@@ -2,6 +2,7 @@ package dev.skein.jraft.threads;
 
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,6 +75,18 @@ class RaftThreadsTest {
             return together.getCount() == 0;
         });
         assertEquals(steps, seen.size());
+    }
+
+    @Test
+    void threadsAreInUseWhileATaskRunsAndForTheGivenTimeAfterIt() {
+        assertFalse(threads.wasUsedWithin(Long.MAX_VALUE));
+        CountDownLatch release = new CountDownLatch(1);
+        threads.execute(() -> await(release));
+        assertTrue(threads.wasUsedWithin(0));
+
+        release.countDown();
+        eventually("the thread rests", () -> !threads.wasUsedWithin(0));
+        assertTrue(threads.wasUsedWithin(Long.MAX_VALUE));
     }
 
     @Test

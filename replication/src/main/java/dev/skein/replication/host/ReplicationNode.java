@@ -63,8 +63,9 @@ public final class ReplicationNode implements Replication {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationNode.class);
 
-    private static final long REGISTER_PAUSE_MILLIS = 300;
-    private static final long UPGRADE_PAUSE_MILLIS = 500;
+    // Multiples of the host thread's tick, so that they share its wake-ups.
+    private static final long REGISTER_PAUSE_MILLIS = 200;
+    private static final long UPGRADE_PAUSE_MILLIS = 400;
     private static final long FIRST_LEADER_PAUSE_MILLIS = 50;
 
     private final ReplicationConfig config;
@@ -119,12 +120,12 @@ public final class ReplicationNode implements Replication {
         opened.startControl(control);
         controlRuns = true;
         control.onState(opened.shards().orElseThrow()::follow);
-        threads.host.scheduleWithFixedDelay(this::registerIfNeeded, 0, REGISTER_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        threads.repeat(0, REGISTER_PAUSE_MILLIS, "registering this node failed", this::registerIfNeeded);
         threads.host.execute(this::registerAtFirstLeader);
         registerGauges(opened);
         LevelUpgrade upgrade = new LevelUpgrade(config, control, opened, threads.joiner);
         control.onState(state -> upgrade.look());
-        threads.host.scheduleWithFixedDelay(upgrade::look, 0, UPGRADE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        threads.repeat(0, UPGRADE_PAUSE_MILLIS, "checking the feature level failed", upgrade::look);
     }
 
     /** A new cluster's first namespace waits for the feature level, and that waits for every node's report. */

@@ -65,6 +65,12 @@ public final class RaftLinks implements AutoCloseable {
     /** A step behind others that stand still waits no longer for a thread than this. */
     private static final long RELIEF_MILLIS = 50;
 
+    /** After so long without a step, the first one that is stuck may wait for a whole tick. */
+    private static final long RELIEF_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final List<RaftThreads> POOLS =
+            List.of(RaftThreads.shared(), RaftThreads.heartbeats(), RaftThreads.responses());
+
     /** A tick later than this shows that the process itself stood still, which says nothing about its peers. */
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -125,13 +131,15 @@ public final class RaftLinks implements AutoCloseable {
     public void start() {
         NodeManager.getInstance().addAddress(RaftPeers.endpoint(setup.config().self()));
         Ticks.repeat(threads.timer, TICK_MILLIS, TICK_MILLIS, this::tick);
-        Ticks.repeat(threads.timer, RELIEF_MILLIS, RELIEF_MILLIS, RaftLinks::relieve);
+        Ticks.repeat(threads.timer, TICK_MILLIS, TICK_MILLIS, this::relieve);
     }
 
-    private static void relieve() {
-        RaftThreads.shared().relieve();
-        RaftThreads.heartbeats().relieve();
-        RaftThreads.responses().relieve();
+    /** Looks once more between two ticks, unless the threads are idle. */
+    private void relieve() {
+        POOLS.forEach(RaftThreads::relieve);
+        if (POOLS.stream().anyMatch(pool -> pool.wasUsedWithin(RELIEF_IDLE_NANOS))) {
+            threads.timer.schedule(() -> POOLS.forEach(RaftThreads::relieve), RELIEF_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Ends all links. The Raft nodes must have been shut down. */
