@@ -146,6 +146,10 @@ final class ErasurePass {
         if (site.isDeleted(group)) {
             return Step.waiting("removing the replica of a deleted namespace");
         }
+        // A scheduled pass goes on erasing in the replica, in case its removal is delayed.
+        if (snapshotPause.isEmpty() && site.hasLeftRegion(group)) {
+            return Step.waiting("removing a replica outside the namespace's regions");
+        }
         ErasableReplica replica = site.running(group).orElse(null);
         if (replica == null) {
             return Step.waiting("the replica is not running; see the node's log");

@@ -1,6 +1,8 @@
 package dev.skein.replication.erasure;
 
+import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.NamespaceLifecycle;
@@ -25,6 +27,7 @@ final class ErasureSite {
     private static final long CONFIRM_MILLIS = 2_000;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final NodeRecord self;
     private final SegmentedNodeLog log;
     private final ControlGroup control;
     private final TimeSource time;
@@ -43,7 +46,9 @@ final class ErasureSite {
         Step run() throws IOException;
     }
 
-    ErasureSite(SegmentedNodeLog log, ControlGroup control, UnredactedCopies unredacted, TimeSource time) {
+    ErasureSite(
+            NodeRecord self, SegmentedNodeLog log, ControlGroup control, UnredactedCopies unredacted, TimeSource time) {
+        this.self = self;
         this.log = log;
         this.control = control;
         this.unredacted = unredacted;
@@ -73,6 +78,19 @@ final class ErasureSite {
     boolean isDeleted(String group) {
         return NamespaceLifecycle.isDeleted(
                 control.state(), GroupNames.shardOf(group).namespace(), GroupNames.generationOf(group));
+    }
+
+    /** Whether the namespace may no longer be stored in this region, and the shard has left this node. */
+    boolean hasLeftRegion(String group) {
+        ShardId shard = GroupNames.shardOf(group);
+        return control.state().getNamespacesList().stream()
+                .filter(namespace -> namespace.getSpec().getName().equals(shard.namespace())
+                        && namespace.getSpec().getRegionsCount() > 0
+                        && !namespace.getSpec().getRegionsList().contains(self.getRegion()))
+                .flatMap(namespace -> namespace.getPlacementsList().stream())
+                .anyMatch(placement -> placement.getShard() == shard.number()
+                        && !placement.getVotersList().contains(self.getNode())
+                        && !placement.getLearnersList().contains(self.getNode()));
     }
 
     void add(String group, ErasableReplica replica) {

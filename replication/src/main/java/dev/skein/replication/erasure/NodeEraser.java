@@ -60,7 +60,7 @@ public final class NodeEraser implements AutoCloseable {
         this.time = config.time();
         this.unredacted =
                 new UnredactedCopies(storage.directory().resolve("log").resolve("unredacted"));
-        this.site = new ErasureSite(log, control, unredacted, time);
+        this.site = new ErasureSite(config.self(), log, control, unredacted, time);
         this.scheduled = new ScheduledPasses(site, time);
         this.hurried = new HurriedPasses(time);
         this.thread = new Thread(this::run, "skein-" + config.self().getNode() + "-erase");

@@ -7,6 +7,7 @@ import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.PendingErasure;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.EraseOnNodeRequest;
+import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.FileSearch;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlMachine;
@@ -47,7 +48,8 @@ class NodeErasureTest {
         group.truncatePrefix(3);
         unredacted = new UnredactedCopies(directory.resolve("unredacted"));
         ControlMachine control = new ControlMachine(ControlState.getDefaultInstance(), List.of());
-        site = new ErasureSite(log, new ControlGroup(control, Runnable::run), unredacted, time);
+        site = new ErasureSite(
+                NodeRecord.getDefaultInstance(), log, new ControlGroup(control, Runnable::run), unredacted, time);
     }
 
     @AfterEach
