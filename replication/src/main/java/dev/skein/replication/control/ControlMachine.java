@@ -3,6 +3,7 @@ package dev.skein.replication.control;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
@@ -284,6 +285,9 @@ public final class ControlMachine {
                 .setSpec(spec)
                 .setVersion(1)
                 .setEpoch(epoch(command.getCommandId(), command.getTimeMs()));
+        if (FeatureGate.level(next) >= FeatureLevel.CROWDS) {
+            created.setCreatedMs(command.getTimeMs());
+        }
         NamespaceLifecycle.begin(next, created, command);
         place(next, command, created, true);
         next.addNamespaces(created);

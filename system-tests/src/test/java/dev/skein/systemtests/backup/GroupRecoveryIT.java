@@ -172,6 +172,33 @@ class GroupRecoveryIT {
     }
 
     @Test
+    void aMessageWhoseDeadLetterIsAfterTheRestoredTimeIsPendingAgain() {
+        await(client.admin().createNamespace(NamespaceSpec.named("shop").withShards(2)));
+        create(GroupSpec.of("billing", "shop:order.*").withDeadLetters("shop:failed", 1));
+        publish("shop:order.a", "good");
+        publish("shop:order.a", "bad");
+        publish("shop:order.b", "other");
+        Instant until = backUp("shop");
+        Worker worker = client.consume("billing", 1, delivery -> {
+            if (delivery.message().text().equals("bad")) {
+                delivery.reject(Duration.ZERO).join();
+            }
+        });
+        try (worker) {
+            eventually(() -> assertEquals("bad", Histories.texts(client, "shop:failed")));
+            eventually(() -> assertEquals(0, describe("billing").lag().messages()));
+        }
+        backUp("shop");
+        deleteNamespace("shop");
+
+        await(client.backups().restore(backup, RestoreOptions.defaults().withUntil(until)));
+
+        assertEquals("", Histories.texts(client, "shop:failed"));
+        assertEquals(List.of("bad"), drain("billing"));
+        deleteNamespace("shop");
+    }
+
+    @Test
     void aBacklogInTooManyChannelsIsReportedAndDeliveredWhole() {
         await(client.admin().createNamespace(NamespaceSpec.named("wide").withShards(2)));
         create(GroupSpec.of("wide", "wide:*"));

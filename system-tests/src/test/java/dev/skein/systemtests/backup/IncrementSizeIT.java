@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.RoomChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.backup.offline.BackupVerifier;
@@ -20,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Increments of a namespace with many quiet channels. */
@@ -50,6 +53,25 @@ class IncrementSizeIT extends SingleNodeBackups {
                         .limit(4)
                         .map(name -> texts(client, "copy:" + name))
                         .toList());
+    }
+
+    @Test
+    void aJoinCopiesFewOfARoomsParticipants() {
+        createNamespace(NamespaceSpec.named("crowd").withShards(1).withChanges().withParticipants());
+        changeRoom("crowd:a", RoomChange.create());
+        IntStream.range(0, 3_000)
+                .mapToObj(i -> client.rooms().change("crowd:a", RoomChange.add("user-" + i)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        await(client.deletions().delete(Deletion.purge("crowd:a")));
+        long full = create("crowd").fileBytes();
+        changeRoom("crowd:a", RoomChange.add("abe"));
+
+        long next = create("crowd").fileBytes();
+
+        assertTrue(next < full / 10, () -> next + " of " + full + " bytes");
+        restore(RESTORE.withNewName("crowd-copy"));
+        assertEquals(3_002, await(client.rooms().describe("crowd-copy:a")).participants());
     }
 
     @Test

@@ -1,24 +1,31 @@
 package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Participant;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.RoomChange;
+import dev.skein.client.SkeinException;
+import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Preset;
+import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.backup.offline.BackupPruner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What stays removed when a restore goes back to an earlier state. */
@@ -38,6 +45,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
 
         Instant until = moment();
         change("early:a", "ann", Change.delete(2));
+        change("early:a", "ann", Change.delete(write("early:a", "ann", "short-lived")));
         create("early");
 
         RestoreReport report = undo("early", until);
@@ -46,7 +54,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
                 List.of("kept"),
                 folded("early-copy:a").stream().map(FoldedMessage::text).toList());
         assertTrue(texts(client, "early-copy:a").startsWith("DELETED kept DELETED"));
-        assertFalse(hasNote(report, "perhaps before it"), report::toString);
+        assertFalse(hasNote(report, "perhaps before it") || hasNote(report, "may be back"), report::toString);
     }
 
     @Test
@@ -108,6 +116,67 @@ class UndoRemovalsIT extends SingleNodeBackups {
         assertEquals(List.of("ann", "bob", "dan"), users(ParticipantQuery.of("rooms-copy:a")));
         assertEquals(List.of("eve"), users(ParticipantQuery.bannedFrom("rooms-copy:a")));
         assertFalse(await(client.rooms().describe("rooms-copy:a")).open());
+    }
+
+    @Test
+    void aRoomGetsTheSettingsOfTheRestoredTimeAndANoteOfLaterParticipants() {
+        createNamespace(NamespaceSpec.named("twice").withShards(1).withChanges().withParticipants());
+        changeRoom("twice:old", RoomChange.create(), RoomChange.add("eve"));
+        create("twice");
+        changeRoom("twice:old", RoomChange.update().withDescription("1"), RoomChange.ban("eve"));
+        changeRoom("twice:new", RoomChange.create());
+        Instant until = moment();
+        changeRoom("twice:old", RoomChange.update().withOpen(true).withDescription("2"), RoomChange.unban("eve"));
+        changeRoom("twice:new", RoomChange.update().withOpen(true));
+        create("twice");
+
+        RestoreReport report = undo("twice", until);
+
+        assertEquals(
+                Optional.of("1"),
+                await(client.rooms().describe("twice-copy:old")).description());
+        assertFalse(await(client.rooms().describe("twice-copy:old")).open());
+        assertFalse(await(client.rooms().describe("twice-copy:new")).open());
+        assertTrue(hasNote(report, "since the increment before it (1 in twice:old)"), report::toString);
+    }
+
+    @Test
+    void aMuteWhoseChangeWasPurgedStillHolds() {
+        createNamespace(NamespaceSpec.named("mute").withShards(1).withChanges().withParticipants());
+        changeRoom("mute:a", RoomChange.create());
+        create("mute");
+        changeRoom("mute:a", RoomChange.add("bob"), RoomChange.mute("bob", Duration.ofDays(1)));
+        Instant until = moment();
+        await(client.deletions().delete(Deletion.purge("mute:a")));
+        create("mute");
+
+        undo("mute", until);
+        changeRoom("mute-copy:a", RoomChange.add("bob"));
+
+        Participant bob = await(client.rooms().participants(ParticipantQuery.of("mute-copy:a")))
+                .participants()
+                .get(1);
+        assertTrue(bob.mutedUntil().isPresent(), bob::toString);
+    }
+
+    @Test
+    void aNoteWarnsOfDeletionsThatRetentionMayHide() {
+        createNamespace(NamespaceSpec.named("hidden")
+                .withShards(1)
+                .withRetention(Retention.unlimited().withMessagesPerChannel(2)));
+        publish("hidden:a", "secret");
+        create("hidden");
+        await(client.deletions().delete(Deletion.of("hidden:a", 1)));
+        Instant until = moment();
+        eventually(() -> {
+            publish("hidden:a", "flood");
+            assertTrue(texts(client, "hidden:a").startsWith("RETENTION"));
+        });
+        create("hidden");
+
+        RestoreReport report = undo("hidden", until);
+
+        assertTrue(hasNote(report, "(1 in hidden:a)") && hasNote(report, "had been deleted"), report::toString);
     }
 
     @Test
@@ -204,6 +273,107 @@ class UndoRemovalsIT extends SingleNodeBackups {
 
         assertEquals(List.of(), folded("stale-copy:a"));
         assertEquals(List.of("ann"), users(ParticipantQuery.of("stale-copy:a")));
+    }
+
+    @Test
+    void aNamespaceThatWasCreatedAgainBeforeTheRestoredTimeIsTheOneThatIsRestored() {
+        createNamespace(NamespaceSpec.named("again").withShards(1));
+        long epoch = publish("again:a", "old").epoch();
+        create("again");
+        Instant earlier = moment();
+        await(client.admin().deleteNamespace("again", epoch));
+        createNamespace(NamespaceSpec.named("again").withShards(2));
+        publish("again:a", "new");
+        Instant until = moment();
+        publish("again:a", "later");
+        create("again");
+
+        RestoreReport report = undo("again", until);
+        restore(RESTORE.withNewName("again-old").withUntil(earlier).withUndoRemovals(true));
+
+        assertEquals("new", texts(client, "again-copy:a"));
+        assertEquals(1, report.notes().size(), report::toString);
+        assertTrue(hasNote(report, "no removal is undone; the earlier namespace can be restored until"));
+        assertEquals("old", texts(client, "again-old:a"));
+    }
+
+    @Test
+    void aNamespaceThatWasCreatedAfterTheLastIncrementBeforeTheRestoredTimeIsNotLeftOut() {
+        createNamespace(NamespaceSpec.named("passing").withShards(1));
+        long epoch = publish("passing:a", "1").epoch();
+        create("passing");
+        await(client.admin().deleteNamespace("passing", epoch));
+        create("default");
+        createNamespace(NamespaceSpec.named("young").withShards(1));
+        publish("young:a", "kept");
+        Instant until = moment();
+        create("young");
+
+        SkeinException two = assertThrows(SkeinException.class, () -> undo("young", until));
+
+        assertTrue(two.getMessage().contains("[default, young]"), two::getMessage);
+    }
+
+    @Test
+    void settingsAreTheNewestAndRetentionIsTheLooserOne() {
+        createNamespace(NamespaceSpec.named("set")
+                .withShards(1)
+                .withRetention(Retention.unlimited().withMessagesPerChannel(2)));
+        publish("set:a", "1");
+        create("set");
+        await(client.admin()
+                .alterNamespace(
+                        NamespaceChange.builder("set").enableChanges().build().withRetention(Retention.unlimited())));
+        eventually(() -> write("set:a", "ann", "2"));
+        write("set:a", "ann", "3");
+        Instant until = moment();
+        write("set:a", "ann", "later");
+        create("set");
+
+        RestoreReport report = undo("set", until);
+        write("set-copy:a", "ann", "4");
+
+        assertEquals(4, folded("set-copy:a").size());
+        assertTrue(hasNote(report, "the looser of each retention limit"), report::toString);
+        assertTrue(hasNote(report, "other settings before the restored time; check changes"), report::toString);
+    }
+
+    @Test
+    void aNoteWarnsOfChangesThatWereTrimmedBeforeABackupCopiedThem() {
+        createNamespace(NamespaceSpec.named("trim").withShards(1).withChanges());
+        write("trim:a", "ann", "secret");
+        create("trim");
+        change("trim:a", "ann", Change.delete(1));
+        Instant until = moment();
+        await(client.admin()
+                .alterNamespace(NamespaceChange.of("trim")
+                        .withRetention(Retention.unlimited().withMessagesPerChannel(1))));
+        eventually(() -> {
+            write("trim:a", "bob", "flood");
+            assertTrue(texts(client, "trim:a").startsWith("RETENTION RETENTION"));
+        });
+        create("trim");
+
+        RestoreReport report = undo("trim", until);
+
+        assertTrue(hasNote(report, "deleted or edited before the restored time may be back"), report::toString);
+    }
+
+    @Test
+    void aChannelWhoseOnlyMessageWasDeletedDoesNotAssignItsSerialAgain() {
+        createNamespace(NamespaceSpec.named("ids").withShards(1));
+        create("ids");
+        OutgoingMessage spam = OutgoingMessage.of("spam").withMessageId("x");
+        publish("ids:a", spam);
+        await(client.deletions().delete(Deletion.of("ids:a", 1)));
+        Instant until = moment();
+        publish("ids:a", "later");
+        create("ids");
+
+        restore(RESTORE.withNewName("ids-copy").withUntil(until));
+
+        assertEquals(2, publish("ids-copy:a", "fresh").serial());
+        assertEquals(1, publish("ids-copy:a", spam).serial());
     }
 
     private static void erase(String user) {

@@ -74,7 +74,8 @@ final class BackupRun {
             for (Namespace namespace : namespaces) {
                 var record = NamespaceRecord.newBuilder()
                         .setSpec(namespace.getSpec())
-                        .setEpoch(namespace.getEpoch());
+                        .setEpoch(namespace.getEpoch())
+                        .setCreatedMs(namespace.getCreatedMs());
                 cluster.getGroupsList().stream()
                         .filter(group -> group.getNamespace().equals(name(namespace)))
                         .forEach(record::addGroups);

@@ -5,8 +5,10 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ParticipantRecord;
+import dev.skein.proto.replication.v1.RoomRecord;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.RoomChanges;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,11 +37,16 @@ final class LateChanges {
     /** The serial of the last change that removed a reaction for all users. */
     private final Map<Reaction, Long> cleared = new HashMap<>();
 
-    private final Set<String> rooms = new HashSet<>();
+    /** By room, each setting that was set, with its last value. */
+    private final Map<String, RoomChange> settings = new HashMap<>();
+
+    private final Set<String> created = new HashSet<>();
     private final Set<Participant> participants = new HashSet<>();
 
     /** The last settled serial of each room that lacks later messages, which may have changed it before the time. */
     private final Map<String, Long> incomplete = new HashMap<>();
+
+    private final Map<String, Copied> copied = new HashMap<>();
 
     /** A channel's messages in the last file. */
     private static final class Copied {
@@ -48,7 +56,6 @@ final class LateChanges {
 
     LateChanges(RestorePlan.Shard plan, long untilMillis, RestoreLosses losses) {
         if (plan.undoesRemovals()) {
-            Map<String, Copied> copied = new HashMap<>();
             ShardFile.forEachRun(List.of(plan.last()), run -> {
                 Copied channel = copied.computeIfAbsent(run.getChannel(), name -> new Copied());
                 if (run.getTimeMs() <= untilMillis) {
@@ -64,11 +71,18 @@ final class LateChanges {
                             && !body.getChange().getEvenIfGone()) {
                         deletedAfterwards.add(
                                 new Place(run.getChannel(), body.getChange().getTarget()));
+                    } else if (isKeptAfterwards(run.getChannel(), body)) {
+                        losses.participantsNotUndone.add(run.getChannel(), 1);
                     }
                 }
             });
-            findIncompleteRooms(plan, copied, losses);
+            findIncompleteRooms(plan, losses);
         }
+    }
+
+    /** No higher serial of the channel lies before the restored time. */
+    long lastPossibleSerial(String channel) {
+        return copied.getOrDefault(channel, new Copied()).firstLater - 1;
     }
 
     boolean removesMessages() {
@@ -89,25 +103,56 @@ final class LateChanges {
         return deletedAfterwards.contains(new Place(channel, serial));
     }
 
-    boolean changesSettings() {
-        return !rooms.isEmpty() || !incomplete.isEmpty();
+    boolean hasIncompleteRooms() {
+        return !incomplete.isEmpty();
     }
 
-    boolean changesSettings(String channel) {
-        return rooms.contains(channel) || incomplete.containsKey(channel);
+    boolean isIncomplete(String channel) {
+        return incomplete.containsKey(channel);
+    }
+
+    /** A room with the settings that it was given before the restored time, if all of those are known. */
+    RoomRecord withSettings(String channel, RoomRecord room) {
+        RoomChange set = settings.get(channel);
+        if (set == null || isIncomplete(channel)) {
+            return room;
+        }
+        return room.toBuilder()
+                .setOpen(set.hasOpen() ? set.getOpen() : room.getOpen())
+                .setHideHistory(set.hasHideHistory() ? set.getHideHistory() : room.getHideHistory())
+                .setDescription(set.hasDescription() ? set.getDescription() : room.getDescription())
+                .build();
     }
 
     boolean changesParticipant(String channel, String user) {
         return incomplete.containsKey(channel) || participants.contains(new Participant(channel, user));
     }
 
-    /** Whether a record of the last file applies. In an incomplete room, nobody joins by a change that is unknown. */
-    boolean applies(String channel, ParticipantRecord later) {
-        return participants.contains(new Participant(channel, later.getUser()))
-                || later.getJoinedSerial() <= incomplete.getOrDefault(channel, -1L);
+    /** What applies of a record of the last file. In an incomplete room, nobody joins by a change that is unknown. */
+    Optional<ParticipantRecord> applying(String channel, ParticipantRecord later) {
+        if (participants.contains(new Participant(channel, later.getUser()))
+                || later.getJoinedSerial() <= incomplete.getOrDefault(channel, -1L)) {
+            return Optional.of(later);
+        }
+        return isIncomplete(channel) && later.getMutedUntilMs() != 0
+                ? Optional.of(ParticipantRecord.newBuilder()
+                        .setUser(later.getUser())
+                        .setMutedUntilMs(later.getMutedUntilMs())
+                        .build())
+                : Optional.empty();
     }
 
-    private void findIncompleteRooms(RestorePlan.Shard plan, Map<String, Copied> copied, RestoreLosses losses) {
+    /** Whether a change after the restored time concerns a participant whose record comes from the last file. */
+    private boolean isKeptAfterwards(String channel, MessageBody body) {
+        RoomAction action = body.getChange().getRoom().getAction();
+        return ChangeKinds.isOfRoom(body.getChange())
+                && action != RoomAction.ROOM_ACTION_UPDATE
+                && action != RoomAction.ROOM_ACTION_MARK_UNREAD
+                && (created.contains(channel)
+                        || participants.contains(new Participant(channel, RoomChanges.subject(body))));
+    }
+
+    private void findIncompleteRooms(RestorePlan.Shard plan, RestoreLosses losses) {
         try (ChannelCursor settled = new ChannelCursor(plan.settled())) {
             plan.last().forEachChannel(room -> {
                 List<ChannelState> before = room.hasRoom() ? settled.find(room.getChannelBytes()) : List.of();
@@ -136,9 +181,22 @@ final class LateChanges {
     }
 
     private void addRoomChange(String channel, MessageBody body) {
-        RoomAction action = body.getChange().getRoom().getAction();
+        RoomChange change = body.getChange().getRoom();
+        RoomAction action = change.getAction();
+        if (action == RoomAction.ROOM_ACTION_CREATE) {
+            created.add(channel);
+            settings.put(
+                    channel,
+                    change.toBuilder()
+                            .setOpen(change.getOpen())
+                            .setHideHistory(change.getHideHistory())
+                            .setDescription(change.getDescription())
+                            .build());
+        }
         if (action == RoomAction.ROOM_ACTION_UPDATE) {
-            rooms.add(channel);
+            settings.merge(channel, change, (earlier, later) -> earlier.toBuilder()
+                    .mergeFrom(later)
+                    .build());
         } else if (action != RoomAction.ROOM_ACTION_MARK_UNREAD) {
             participants.add(new Participant(channel, RoomChanges.subject(body)));
         }

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.internal.backup.format.FileThreads;
+import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class NamespaceImport {
                 if (plan.spec().getRooms().hasCompactAfterMs()) {
                     source.keepEarlierMarkers();
                 }
-                losses.findNeverCopied(shard);
+                losses.findNeverCopied(shard, late, plan.spec().getChanges());
                 source.start(
                         readers, Math.max(1, FileThreads.READERS / plan.shards().size()));
             }
@@ -83,8 +84,17 @@ final class NamespaceImport {
 
     private void copyIds(RecentIds recent) {
         for (RestorePlan.Shard shard : plan.shards()) {
+            long settledMillis =
+                    shard.settled().map(file -> file.record().getTimeMs()).orElse(0L);
             recent.read(shard.files(), ids -> {
                 ids.forEach(targets::add);
+                // The restore may know nothing else of such a channel, which must not assign the id's serial again.
+                ids.stream()
+                        .filter(id -> id.getTimeMs() > settledMillis)
+                        .forEach(id -> targets.add(ChannelState.newBuilder()
+                                .setChannel(id.getChannel())
+                                .setLastSerial(id.getSerial())
+                                .build()));
                 report(0);
             });
         }

@@ -17,6 +17,7 @@ import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.wire.ChannelHash;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -34,13 +35,21 @@ final class ProgressImport {
     private final BackupCalls calls;
     private final Namespace namespace;
     private final ConsumerGroup group;
+    private final Map<String, Long> failedLater;
     private final List<Batch> batches = new ArrayList<>();
 
     /**
      * @param group as the backup has it
      * @param generation of the restored group
+     * @param failedLater see {@link LateLetters#firstSerials}
      */
-    ProgressImport(BackupCalls calls, Namespace namespace, ConsumerGroup group, long generation) {
+    ProgressImport(
+            BackupCalls calls,
+            Namespace namespace,
+            ConsumerGroup group,
+            long generation,
+            Map<String, Long> failedLater) {
+        this.failedLater = failedLater;
         this.calls = calls;
         this.namespace = namespace;
         this.group = group;
@@ -55,7 +64,7 @@ final class ProgressImport {
     }
 
     RestoredGroups.Progress run(RestorePlan plan) {
-        boolean rewound = false;
+        boolean rewound = !failedLater.isEmpty();
         for (RestorePlan.Shard shard : RestoredGroups.shardsOf(group.getSpec().getChannels(), plan.shards())) {
             rewound |= rewind(shard);
             ShardFile known = RestoredGroups.progressFile(group, shard);
@@ -64,6 +73,10 @@ final class ProgressImport {
                 addGrown(known, shard.last());
             }
         }
+        failedLater.forEach((channel, serial) -> add(ChannelProgress.newBuilder()
+                .setChannel(channel)
+                .setDoneThrough(serial - 1)
+                .build()));
         RestoredGroups.shardsOf(rename(group.getSpec().getChannels()), batches).forEach(this::send);
         if (batches.stream().anyMatch(batch -> batch.channels > RestoreLimits.PENDING_CHANNELS_MAX)) {
             return RestoredGroups.Progress.TOO_MANY_CHANNELS;
@@ -139,8 +152,12 @@ final class ProgressImport {
     }
 
     private void add(ChannelProgress row) {
-        ChannelProgress renamed =
-                row.toBuilder().setChannel(rename(row.getChannel())).build();
+        ChannelProgress.Builder progress = row.toBuilder().setChannel(rename(row.getChannel()));
+        Long failed = failedLater.get(row.getChannel());
+        if (failed != null) {
+            progress.setDoneThrough(Math.min(row.getDoneThrough(), failed - 1)).clearDoneAhead();
+        }
+        ChannelProgress renamed = progress.build();
         Batch batch = batches.get(ChannelHash.shardOf(renamed.getChannel(), batches.size()));
         batch.pending.addChannels(renamed);
         batch.channels++;

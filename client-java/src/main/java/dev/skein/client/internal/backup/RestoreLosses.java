@@ -6,6 +6,7 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** The messages that the restore of one namespace cannot keep, or may have to delete again. */
@@ -23,6 +24,12 @@ final class RestoreLosses {
     /** Messages that come back although their deletion may lie before the restored time. */
     final Shortfall deletedAtUnknownTime = new Shortfall();
 
+    /** Messages that come back from a trimmed or forgotten range, which has no record of earlier deletions. */
+    final Shortfall trimmedAtUnknownTime = new Shortfall();
+
+    /** Changes of participants after the restored time that a restore keeps. */
+    final Shortfall participantsNotUndone = new Shortfall();
+
     /** Rooms that keep changes from the increment after the restored time. */
     final Shortfall roomsNotUndone = new Shortfall();
 
@@ -30,6 +37,7 @@ final class RestoreLosses {
 
     private final Shortfall tooOld = new Shortfall();
     private final Shortfall neverCopied = new Shortfall();
+    private final Shortfall changesNeverCopied = new Shortfall();
     private final long ageMillis;
 
     /** @param ageMillis the retention age of the restored namespace; 0: none */
@@ -47,21 +55,32 @@ final class RestoreLosses {
     /**
      * Counts the messages that came and went between the two increments around the restored time. The backup has
      * neither their keys nor their times.
+     *
+     * @param hasChanges whether they may have been edits or deletions of messages that come back
      */
-    void findNeverCopied(RestorePlan.Shard shard) {
+    void findNeverCopied(RestorePlan.Shard shard, LateChanges late, boolean hasChanges) {
         if (shard.settledFiles() == shard.files().size()) {
             return;
         }
         boolean undone = !shard.hasLaterRemovals();
+        // A channel with many gaps has several records.
+        AtomicReference<String> previous = new AtomicReference<>();
         try (ChannelCursor settled = new ChannelCursor(shard.settled())) {
             shard.files().get(shard.settledFiles()).forEachChannel(channel -> {
                 long copied = settled.lastSerial(channel.getChannelBytes());
+                boolean isFirst = !channel.getChannel().equals(previous.getAndSet(channel.getChannel()));
+                long last = late.lastPossibleSerial(channel.getChannel());
+                long missing = undone && isFirst && shard.settled().isPresent()
+                        ? Math.max(0, Math.min(last, channel.getFirstSerial() - 1) - copied)
+                        : 0;
                 for (HistoryGap gap : channel.getGapsList()) {
                     if (undone || gap.getCause() == GapCause.GAP_CAUSE_SUPERSEDED) {
-                        neverCopied.add(
-                                channel.getChannel(), gap.getLastSerial() - Math.max(copied, gap.getFirstSerial() - 1));
+                        missing += Math.max(
+                                0, Math.min(last, gap.getLastSerial()) - Math.max(copied, gap.getFirstSerial() - 1));
                     }
                 }
+                neverCopied.add(channel.getChannel(), missing);
+                changesNeverCopied.add(channel.getChannel(), undone && hasChanges && copied > 0 ? missing : 0);
             });
         }
     }
@@ -72,8 +91,10 @@ final class RestoreLosses {
                                 + Durations.format(Duration.ofMillis(ageMillis))
                                 + "; to keep them, restore with another retention age"),
                         expired.note("the time to live of restored messages has passed since the backup"),
-                        neverCopied.note(
-                                "messages around the restored time were superseded or deleted before a backup copied them, so keys may have an older value or none"),
+                        neverCopied.note("messages around the restored time were removed before a backup copied them,"
+                                + " so keys may have an older value or none"),
+                        changesNeverCopied.note("text that was deleted or edited before the restored time may be back,"
+                                + " because these messages may have been such changes"),
                         withheld.note(
                                 "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"),
                         erased.note("messages of erased users stay removed"),
@@ -81,7 +102,11 @@ final class RestoreLosses {
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"
                                         + " have changed those before the restored time are gone"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"
-                                + " around the restored time, perhaps before it"))
+                                + " around the restored time, perhaps before it"),
+                        trimmedAtUnknownTime.note("messages come back that were trimmed between the two increments"
+                                + " around the restored time; the backup cannot show whether they had been deleted"),
+                        participantsNotUndone.note("changes of participants after the restored time are kept, because"
+                                + " the same participants or their rooms had changed since the increment before it"))
                 .flatMap(note -> note)
                 .toList();
     }

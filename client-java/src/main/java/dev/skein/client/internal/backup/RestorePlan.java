@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * Which files restore one namespace.
  *
- * @param spec the settings in the backup
+ * @param spec the settings of its last increment; see {@link RestoredSettings}
  * @param groups its consumer groups at that time
  * @param deleted whether the cluster no longer had this namespace at the last increment
  * @param expiredMillis messages whose time to live had passed at this time are left out
@@ -76,9 +76,9 @@ record RestorePlan(
             return recovery.isPresent() || !removals.equals(settled);
         }
 
-        /** Whether the last file continues the settled one, and its removals do not apply. */
+        /** Whether the last file reaches beyond the restored time, and its removals do not apply. */
         boolean undoesRemovals() {
-            return !hasLaterRemovals() && settled.isPresent() && settledFiles() < files.size();
+            return !hasLaterRemovals() && settledFiles() < files.size();
         }
 
         ShardFile last() {
@@ -87,7 +87,29 @@ record RestorePlan(
     }
 
     /** A namespace in one increment. */
-    private record Version(long timeMillis, NamespaceRecord record, List<ShardFile> files) {}
+    private record Version(long timeMillis, NamespaceRecord record, List<ShardFile> files) {
+
+        boolean isOfSameNamespace(Version other) {
+            return record.getEpoch() == other.record.getEpoch();
+        }
+
+        List<String> groupNames() {
+            return record.getGroupsList().stream()
+                    .map(group -> group.getSpec().getName())
+                    .toList();
+        }
+
+        long endMillis() {
+            return files.stream()
+                    .mapToLong(file -> file.record().getTimeMs())
+                    .max()
+                    .orElse(timeMillis);
+        }
+
+        boolean isCreatedBy(long untilMillis) {
+            return record.getCreatedMs() != 0 && record.getCreatedMs() <= untilMillis;
+        }
+    }
 
     /** @param skipped told of each namespace that is left out because it did not exist */
     static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> skipped) {
@@ -122,8 +144,13 @@ record RestorePlan(
         Manifest then = firstOrLast(manifests, manifest -> manifest.getTimeMs() <= removalsUntil);
         List<RestorePlan> plans = new ArrayList<>();
         histories.forEach((name, history) -> {
-            Version version = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
-            if (!wanted.isEmpty() || exists(then, version.record)) {
+            Version before = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
+            // The namespace of that time may be newer than the last increment before it.
+            Optional<Version> newer = firstAfter(history, removalsUntil)
+                    .filter(next ->
+                            next.isCreatedBy(until) && (next.equals(before) || !next.isOfSameNamespace(before)));
+            Version version = newer.orElse(before);
+            if (!wanted.isEmpty() || newer.isPresent() || exists(then, version.record)) {
                 plans.add(plan(history, version, manifests.get(0), options));
             } else {
                 skipped.accept(name);
@@ -150,16 +177,21 @@ record RestorePlan(
     /** @param history newest first */
     private static RestorePlan plan(List<Version> history, Version version, Manifest last, RestoreOptions options) {
         List<Version> generation = new ArrayList<>(history);
-        generation.removeIf(each -> each.record.getEpoch() != version.record.getEpoch());
+        generation.removeIf(each -> !each.isOfSameNamespace(version));
         Collections.reverse(generation);
         String name = version.record.getSpec().getName();
         long until = untilMillis(options);
         List<String> notes = new ArrayList<>();
-        if (generation.get(0).timeMillis > until
-                && history.stream().anyMatch(each -> each.timeMillis < generation.get(0).timeMillis)) {
-            notes.add(name
-                    + " was deleted and created again; the earlier namespace is restored only if removals are undone");
-        }
+        noteChoice(history, version, options, notes::add);
+        NamespaceSpec spec = RestoredSettings.of(
+                generation.stream()
+                        .filter(each -> each.timeMillis >= version.timeMillis)
+                        .map(each -> each.record.getSpec())
+                        .toList(),
+                notes::add);
+        RestoredSettings.compare(spec, version.record.getSpec(), "before the restored time", notes::add);
+        RestoredSettings.compare(spec, history.get(0).record.getSpec(), "after it was created again", notes::add);
+
         List<Long> times = generation.stream().map(Version::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         for (int shard = 0; shard < version.files.size(); shard++) {
@@ -171,12 +203,39 @@ record RestorePlan(
             shards.add(options.undoRemovals() ? asOf(files, times, until, note) : latest(files, times, until, note));
         }
         return new RestorePlan(
-                version.record.getSpec(),
-                version.record.getGroupsList(),
-                shards,
-                !exists(last, version.record),
-                version.timeMillis,
-                notes);
+                spec, version.record.getGroupsList(), shards, !exists(last, version.record), version.timeMillis, notes);
+    }
+
+    /** Tells what the increments around the restored time hold that this version lacks. */
+    private static void noteChoice(
+            List<Version> history, Version version, RestoreOptions options, Consumer<String> note) {
+        String name = version.record.getSpec().getName();
+        long until = untilMillis(options);
+        Version before = firstOrLast(history, each -> each.timeMillis <= until);
+        if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
+            note.accept(name
+                    + " was deleted and created again; the earlier namespace is restored only if removals are undone");
+        } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {
+            note.accept(name + " was created again, and has no increment before the restored time, so no removal is"
+                    + " undone; the earlier namespace can be restored until "
+                    + Instant.ofEpochMilli(version.record.getCreatedMs() - 1));
+        }
+        history.stream()
+                .filter(later -> later.timeMillis > version.timeMillis && later.isOfSameNamespace(version))
+                .flatMap(later -> later.groupNames().stream())
+                .filter(group -> !version.groupNames().contains(group))
+                .distinct()
+                .forEach(group -> note.accept("consumer group " + group
+                        + " is left out, because the last increment before the restored time lacks it"));
+        if (options.undoRemovals() && version.timeMillis <= until && until < version.endMillis()) {
+            note.accept(name + " was being copied at the restored time, so removals since the increment before are"
+                    + " undone too; to keep them, restore until " + Instant.ofEpochMilli(version.endMillis()));
+        }
+        firstAfter(history, version.timeMillis).ifPresent(next -> {
+            if (!next.isOfSameNamespace(version) && next.record.getCreatedMs() == 0) {
+                note.accept(name + " was created again, perhaps before the restored time; the earlier one is restored");
+            }
+        });
     }
 
     /** The history that the shard had at the time, with every removal that the backup knows. */
@@ -265,6 +324,10 @@ record RestorePlan(
             }
         }
         return List.copyOf(all.subList(first, last + 1));
+    }
+
+    private static Optional<Version> firstAfter(List<Version> newestFirst, long timeMillis) {
+        return newestFirst.stream().filter(each -> each.timeMillis > timeMillis).reduce((newer, older) -> older);
     }
 
     private static boolean exists(Manifest manifest, NamespaceRecord namespace) {

@@ -37,11 +37,11 @@ record RestorePoint(BackupDirectory backup, RestoreOptions options, List<Restore
         return of(backup, options);
     }
 
-    /** Covers all that decides which records are sent. A release that numbers them differently must change the 3. */
+    /** Covers all that decides which records are sent. A release that numbers them differently must change the 5. */
     String restoreId(RestorePlan plan) {
         Catalog catalog = backup.catalog();
         List<Object> inputs = List.of(
-                3,
+                5,
                 catalog.getBackupId(),
                 catalog.getManifest().getChecksum() ^ catalog.getBaseManifest().getChecksum(),
                 plan.name(),

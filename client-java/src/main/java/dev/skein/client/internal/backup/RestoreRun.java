@@ -82,7 +82,7 @@ final class RestoreRun {
             restored.add(fill(point, plans.get(i), erased, fileBytes));
         }
         for (int i = 0; i < plans.size(); i++) {
-            finish(plans.get(i), requests.get(i));
+            finish(point, plans.get(i), requests.get(i));
         }
         meter.add(1, 0, 0);
         return new RestoreReport(restored, keysAdded, notes);
@@ -132,8 +132,9 @@ final class RestoreRun {
 
     private void noteChoice(RestorePoint point, BackupDirectory newest) {
         point.skipped()
-                .forEach(name -> notes.add(
-                        name + " is left out, because it did not exist at the restored time; name it to restore it"));
+                .forEach(name ->
+                        notes.add(name + " is left out, because the backup does not show it at the restored time;"
+                                + " name it to restore it"));
         if (!point.backup().equals(newest)) {
             notes.add("the restore continues with increment "
                     + point.backup().catalog().getIncrements()
@@ -182,7 +183,7 @@ final class RestoreRun {
                 spec.getName(), plan.name(), namespace.getEpoch(), spec.getShards(), messages, begun.getResumed());
     }
 
-    private void finish(RestorePlan plan, BeginRestoreRequest request) {
+    private void finish(RestorePoint point, RestorePlan plan, BeginRestoreRequest request) {
         String name = request.getSpec().getName();
         List<ShardRecord> shards =
                 plan.shards().stream().map(shard -> shard.last().record()).toList();
@@ -197,7 +198,7 @@ final class RestoreRun {
                     Reason.UNKNOWN_NAMESPACE, name + " was deleted during the restore", RetryAdvice.NEVER, Map.of());
         }
         List<RestoredGroups.Progress> progress = plan.groups().stream()
-                .map(group -> importProgress(plan, group, created))
+                .map(group -> importProgress(point, plan, group, created))
                 .toList();
         FinishRestoreResponse response = calls.finishRestore(name, request.getRestoreId(), groups);
         for (int i = 0; i < groups.size(); i++) {
@@ -207,12 +208,20 @@ final class RestoreRun {
     }
 
     private RestoredGroups.Progress importProgress(
-            RestorePlan plan, ConsumerGroup group, BeginRestoreResponse created) {
+            RestorePoint point, RestorePlan plan, ConsumerGroup group, BeginRestoreResponse created) {
         long generation = created.getGenerationsOrDefault(group.getSpec().getName(), 0);
         meter.add(0, 0, 0);
-        return generation != 0 && RestoredGroups.isListed(group, plan.shards())
-                ? new ProgressImport(calls, created.getNamespace(), group, generation).run(plan)
-                : RestoredGroups.Progress.BY_TIME;
+        Map<String, Long> failedLater =
+                LateLetters.firstSerials(group.getSpec(), point.plans(), RestorePlan.untilMillis(point.options()));
+        if (generation != 0 && RestoredGroups.isListed(group, plan.shards())) {
+            return new ProgressImport(calls, created.getNamespace(), group, generation, failedLater).run(plan);
+        }
+        Shortfall failed = new Shortfall();
+        failedLater.keySet().forEach(channel -> failed.add(channel, 1));
+        failed.note("consumer group " + group.getSpec().getName() + " may skip messages whose dead letters came after"
+                        + " the restored time; reset it to get them")
+                .forEach(notes::add);
+        return RestoredGroups.Progress.BY_TIME;
     }
 
     private void noteChanges(NamespaceSpec wanted, NamespaceSpec actual) {

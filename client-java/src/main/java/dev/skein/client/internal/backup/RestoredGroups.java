@@ -70,7 +70,8 @@ final class RestoredGroups {
                 switch (progress) {
                     case EXACT -> "where it was in each channel";
                     case REWOUND ->
-                        "where it was in each channel, and may repeat messages in channels that got removed ones back";
+                        "where it was in each channel, and may repeat messages in channels that got removed or failed"
+                                + " ones back";
                     case TOO_MANY_CHANNELS ->
                         "but may repeat acknowledged messages, because more than " + RestoreLimits.PENDING_CHANNELS_MAX
                                 + " channels of a shard have a backlog";
@@ -92,9 +93,13 @@ final class RestoredGroups {
                     + " messages to retention; the restore gives its workers no gap for them");
         }
         String letters = group.getSpec().getDeadLetterChannel();
-        if (!namespace.equals(group.getNamespace())
-                && !letters.isEmpty()
-                && !letters.startsWith(group.getNamespace() + ":")) {
+        if (letters.isEmpty() || letters.startsWith(group.getNamespace() + ":")) {
+            return notes;
+        }
+        if (namespace.equals(group.getNamespace())) {
+            notes.add("earlier dead letters in " + Printable.excerpt(letters) + " were deleted if " + namespace
+                    + " was; consumer group " + group.getSpec().getName() + " does not deliver their messages again");
+        } else {
             notes.add("earlier dead letters in " + Printable.excerpt(letters) + " belong to " + group.getNamespace()
                     + ", so deleting from " + namespace + " does not remove them");
         }

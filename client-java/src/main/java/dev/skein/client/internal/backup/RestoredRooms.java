@@ -4,8 +4,9 @@ import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ParticipantRecord;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -27,8 +28,8 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
     void forEach(Consumer<ChannelState> target) {
         ShardFile newest = plan.recovery().map(EpochChange::after).orElse(plan.last());
         Set<String> earlier = new HashSet<>();
-        if (late.changesSettings()) {
-            copy(newest, late::changesSettings, (channel, user) -> false, target);
+        if (late.hasIncompleteRooms()) {
+            copy(newest, late::isIncomplete, (channel, user) -> Optional.empty(), target);
         }
         if (!plan.hasLaterRemovals()) {
             plan.settled()
@@ -36,7 +37,9 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
                     .ifPresent(file -> copy(
                             file,
                             channel -> true,
-                            (channel, user) -> !late.changesParticipant(channel, user.getUser()),
+                            (channel, user) -> late.changesParticipant(channel, user.getUser())
+                                    ? Optional.empty()
+                                    : Optional.of(user),
                             part -> {
                                 earlier.add(part.getChannel());
                                 target.accept(part);
@@ -45,23 +48,23 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
         copy(
                 newest,
                 channel -> !earlier.contains(channel),
-                (channel, user) -> !earlier.contains(channel) || late.applies(channel, user),
+                (channel, user) -> earlier.contains(channel) ? late.applying(channel, user) : Optional.of(user),
                 target);
     }
 
     private void copy(
             ShardFile file,
             Predicate<String> rooms,
-            BiPredicate<String, ParticipantRecord> participants,
+            BiFunction<String, ParticipantRecord, Optional<ParticipantRecord>> participants,
             Consumer<ChannelState> target) {
         long copiedMillis = file.record().getTimeMs();
         file.forEachChannel(channel -> {
             ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
             if (channel.hasRoom() && rooms.test(channel.getChannel())) {
-                part.setRoom(channel.getRoom());
+                part.setRoom(late.withSettings(channel.getChannel(), channel.getRoom()));
             }
             channel.getParticipantsList().stream()
-                    .filter(each -> participants.test(channel.getChannel(), each))
+                    .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
                     .filter(each -> !erased.isErasedSince(each.getUser(), copiedMillis))
                     .forEach(part::addParticipants);
             if (part.hasRoom() || part.getParticipantsCount() > 0) {

@@ -71,11 +71,11 @@ final class WithheldMessages {
             serials.computeIfAbsent(channel, name -> new TreeSet<>()).add(serial);
             return true;
         }
-        if (!body.hasChange()
-                && !late.isDeletedAfterwards(channel, serial)
-                && RemovalTable.lastCause(undone, run.getChannelBytes().toByteArray(), serial)
-                        == GapCause.GAP_CAUSE_DELETED) {
-            losses.deletedAtUnknownTime.add(channel, 1);
+        if (!body.hasChange() && !late.isDeletedAfterwards(channel, serial)) {
+            GapCause cause =
+                    RemovalTable.lastCause(undone, run.getChannelBytes().toByteArray(), serial);
+            losses.deletedAtUnknownTime.add(channel, cause == GapCause.GAP_CAUSE_DELETED ? 1 : 0);
+            losses.trimmedAtUnknownTime.add(channel, cause == GapCause.GAP_CAUSE_RETENTION ? 1 : 0);
         }
         return false;
     }

@@ -1,5 +1,7 @@
 package dev.skein.replication.shard.read;
 
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
@@ -26,6 +28,7 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreView;
 import dev.skein.wire.ChannelKey;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -250,15 +253,24 @@ final class ExportReader implements ShardExport {
         return true;
     }
 
+    /** Records end at names and not at counts, so that a join seldom changes more than one record of a backup. */
+    private static boolean endsRecord(ParticipantRecord participant) {
+        int hash = Hashing.murmur3_32_fixed()
+                .hashString(participant.getUser(), StandardCharsets.UTF_8)
+                .asInt();
+        return hash % (PARTICIPANTS_PER_RECORD_MAX / 4) == 0;
+    }
+
     private ChannelState nextRecord(ChannelHead head) {
         ChannelState.Builder state = ChannelState.newBuilder().setChannel(head.channel());
         if (nextGap == 0 && lastParticipant != null) {
             List<ParticipantRecord> participants =
                     new RoomRows(view).participants(head.channel(), lastParticipant, PARTICIPANTS_PER_RECORD_MAX);
-            lastParticipant = participants.size() < PARTICIPANTS_PER_RECORD_MAX
-                    ? null
-                    : participants.get(participants.size() - 1).getUser();
-            return state.addAllParticipants(participants).build();
+            int boundary = Iterables.indexOf(participants, ExportReader::endsRecord);
+            int count = boundary < 0 ? participants.size() : boundary + 1;
+            boolean isLast = count == participants.size() && count < PARTICIPANTS_PER_RECORD_MAX;
+            lastParticipant = isLast ? null : participants.get(count - 1).getUser();
+            return state.addAllParticipants(participants.subList(0, count)).build();
         }
         if (nextGap == 0) {
             addRoom(state);
