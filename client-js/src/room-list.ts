@@ -42,7 +42,7 @@ export class RoomList<T = unknown, D = unknown> {
   readonly #limit: number;
   readonly #listener: WatchListener = {
     size: () => this.#size,
-    show: (known) => this.#show(known),
+    show: (known, delayed) => this.#show(known, delayed),
     end: (error) => this.#end(error),
   };
 
@@ -93,13 +93,13 @@ export class RoomList<T = unknown, D = unknown> {
     this.#end(new SkeinError(ErrorCode.closed, 'the list is closed'));
   }
 
-  /** While a page is on its way, the list keeps its snapshot rather than shrink and grow again. */
-  #show(known: KnownRooms): void {
+  /** While a page is on its way and not delayed, the list keeps its snapshot rather than shrink and grow again. */
+  #show(known: KnownRooms, delayed: boolean): void {
     const shown = this.#snapshot;
     const rooms = known.rooms.slice(0, this.#size) as ListedRoom<T, D>[];
     const hasMore = known.hasMore || known.rooms.length > rooms.length;
     const isShown = rooms.length === shown.rooms.length && rooms.every((room, i) => room === shown.rooms[i]);
-    if (!known.hasMore || rooms.length === this.#size) {
+    if (delayed || !known.hasMore || rooms.length === this.#size) {
       this.#waiting = false;
       this.#filled.resolve(undefined);
     } else if (shown.loading || rooms.length < shown.rooms.length) {

@@ -48,7 +48,7 @@ export interface ListedRoom<T = unknown, D = unknown> extends RoomDetails<D> {
   lastMessageOmitted: boolean;
   /** Other users' messages after the read marker. */
   unread: number;
-  /** Counting stopped at 100. */
+  /** Counting stopped early: at 100, or after 500 messages including the user's own. */
   moreUnread: boolean;
   /** Set by `mark_unread`, until the user's next read marker. */
   markedUnread: boolean;

@@ -7,6 +7,8 @@ import type { Rooms } from './rooms.js';
 
 export const PAGE_ROOMS_MAX = 100;
 const RETRY_MS_MAX = 5_000;
+/** Others can remove the user from rooms, so the rooms that take their places come at the rate of a watch. */
+const REFILL_BYTES_PER_MS = 2;
 
 interface Push extends WireRoomPage {
   skein_rooms?: string;
@@ -19,7 +21,8 @@ interface Push extends WireRoomPage {
 export interface WatchListener {
   /** How many rooms it wants. */
   size(): number;
-  show(known: KnownRooms): void;
+  /** @param delayed whether the rooms that replace removed ones have to wait */
+  show(known: KnownRooms, delayed: boolean): void;
   end(error: SkeinError): void;
 }
 
@@ -32,6 +35,10 @@ export class RoomWatch {
   /** Over HTTP, a command can overtake the one before it. */
   readonly #commands = new Semaphore(1);
   readonly #retry = new Timer();
+  readonly #refillPause = new Timer();
+  #refillPausing = false;
+  /** The most rooms that the lists have wanted and had since the last reset. */
+  #filled = 0;
   #connection?: Connection;
   /** Of the last command. Pushes with another are outdated. */
   #id = 0;
@@ -83,11 +90,15 @@ export class RoomWatch {
     if (table) {
       const { known } = table;
       this.#shown = known.rooms;
-      this.#listeners.forEach((listener) => listener.show(known));
-      if (known.hasMore && known.rooms.length < this.#size) {
+      const delayed = this.#refillPausing && this.#size <= this.#filled;
+      this.#listeners.forEach((listener) => listener.show(known, delayed));
+      if (!known.hasMore || known.rooms.length >= this.#size) {
+        this.#filled = this.#size;
+        this.#failures = known.partial ? this.#failures : 0;
+      } else if (this.#size > this.#filled) {
         void this.#loadPage(table, this.#size - known.rooms.length);
-      } else if (!known.partial) {
-        this.#failures = 0;
+      } else if (!this.#refillPausing) {
+        void this.#loadPage(table, 1, true);
       }
     }
   }
@@ -119,6 +130,7 @@ export class RoomWatch {
     const page = toRoomPage(push);
     if (push.reset) {
       this.#table = new RoomTable();
+      this.#filled = 0;
       this.#table.addPage(page);
       this.#table.addMissing(page.partial ? this.#shown : []);
     }
@@ -126,7 +138,7 @@ export class RoomWatch {
     this.refresh();
   }
 
-  async #loadPage(table: RoomTable, wanted: number): Promise<void> {
+  async #loadPage(table: RoomTable, wanted: number, isRefill = false): Promise<void> {
     if (table.loading) {
       return;
     }
@@ -142,12 +154,24 @@ export class RoomWatch {
     }
     table.addPage(page);
     table.loading = false;
+    if (isRefill) {
+      this.#pauseRefills(JSON.stringify(page.rooms).length);
+    }
     if (page.partial && !table.lacksPage) {
       // The watch reads other replicas, so it may never notice that the shard was away.
       table.lacksPage = true;
       this.#restartLater();
     }
     this.refresh();
+  }
+
+  #pauseRefills(bytes: number): void {
+    this.#refillPausing = true;
+    this.#refillPause.set(bytes / REFILL_BYTES_PER_MS, () => {
+      this.#refillPausing = false;
+      this.refresh();
+    });
+    this.#refillPause.unref();
   }
 
   /**

@@ -21,7 +21,7 @@ async function open(t) {
   const page = (data) => turn(pages.shift()(data));
   const shown = () => list.snapshot.rooms.map(({ channel, unread }) => channel + (unread || '')).join('');
   await turn(push({ reset: true, rooms: rooms('ab'), next: 'b' }));
-  return { list, commands, push, page, shown };
+  return { list, commands, push, page, pages, shown };
 }
 
 test('what the watch has said outranks a page, and waits for the rooms before it', async (t) => {
@@ -34,6 +34,19 @@ test('what the watch has said outranks a page, and waits for the rooms before it
   await page({ rooms: rooms('e'), next: 'e' });
 
   assert.equal(shown(), 'ab1d1e');
+});
+
+test('rooms that replace removed ones come one by one, with a pause for their size', async (t) => {
+  const { push, page, pages, shown } = await open(t);
+  push({ removed: ['a', 'b'] });
+
+  await page({ rooms: [{ room: { channel: 'c', description: 'x'.repeat(2_000) }, activity: 101 }], next: 'c' });
+  await turn(t.mock.timers.tick(900));
+  assert.deepEqual([shown(), pages.length], ['c', 0]);
+
+  await turn(t.mock.timers.tick(500));
+  await page({ rooms: rooms('d'), next: 'd' });
+  assert.equal(shown(), 'cd');
 });
 
 test('a page from before a reset and a push of an earlier watch are dropped', async (t) => {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param lastMessage the newest that the user may read, without reactions
  * @param lastMessageOmitted that message has more than 4 KiB or 64 appends, so its content is left out
  * @param unread other users' messages after the user's read marker, and after they joined
- * @param moreUnread counting stopped at 100
+ * @param moreUnread counting stopped early: at 100, or after 500 messages including the user's own
  * @param markedUnread see {@link dev.skein.client.RoomChange#markUnread}
  */
 public record ListedRoom(

@@ -69,6 +69,12 @@ public final class Limits {
     /** Payload bytes appended to a message since its last edit: a page holds them all. Reached: TOO_MANY_CHANGES. */
     public static final int APPENDED_BYTES_MAX = 256 << 10;
 
+    /** Headers and other fields of a user's append. Every page reads them, so the rest counts as appended bytes. */
+    public static final int APPEND_FIELDS_BYTES_FREE = 1 << 10;
+
+    /** Where users' writes are limited, their appends count as at least this many bytes. Each costs a page a read. */
+    public static final int LIMITED_APPEND_BYTES_MIN = 512;
+
     /** Serials of one deletion in a namespace with changes; a purge has no limit. Reached: INVALID_ARGUMENT. */
     public static final int DELETED_RANGE_MAX = 4_096;
 
@@ -86,6 +92,12 @@ public final class Limits {
 
     /** A room's description, in bytes: a list of rooms holds one for each. Reached: INVALID_ARGUMENT. */
     public static final int ROOM_DESCRIPTION_BYTES_MAX = 2 << 10;
+
+    /** A page of a user's rooms, in bytes. Reached: the page ends after that room. */
+    public static final int ROOM_LIST_BYTES_MAX = 96 << 10;
+
+    /** Of a user's session to one channel. Each multiplies its fan-out. Reached: TOO_MANY_SUBSCRIPTIONS. */
+    public static final int USER_CHANNEL_SUBSCRIPTIONS_MAX = 32;
 
     /** The longest mute, in milliseconds (365 days). Reached: INVALID_ARGUMENT. */
     public static final long MUTE_MS_MAX = 365L * 24 * 3_600_000;

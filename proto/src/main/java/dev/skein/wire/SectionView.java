@@ -33,6 +33,7 @@ public final class SectionView {
     private long pauseMillis;
     private boolean onlyRetry;
     private boolean byUser;
+    private int appendBytes;
 
     private int parts;
 
@@ -151,6 +152,11 @@ public final class SectionView {
         return byUser;
     }
 
+    /** The least that its append counts towards the limit of appended bytes. */
+    public int appendBytes() {
+        return appendBytes;
+    }
+
     /** The section with the fields that are set in another. Of a field that comes twice, the last one counts. */
     public SectionView with(PublishSection.Builder fields) {
         try {
@@ -267,6 +273,7 @@ public final class SectionView {
             case PublishSection.PAUSE_MS_FIELD_NUMBER -> pauseMillis = value;
             case PublishSection.ONLY_RETRY_FIELD_NUMBER -> onlyRetry = value != 0;
             case PublishSection.BY_USER_FIELD_NUMBER -> byUser = value != 0;
+            case PublishSection.APPEND_BYTES_FIELD_NUMBER -> appendBytes = (int) value & Integer.MAX_VALUE;
 
             default -> {
                 // a field of a later version

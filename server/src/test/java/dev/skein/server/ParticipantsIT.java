@@ -94,6 +94,27 @@ class ParticipantsIT {
     }
 
     @Test
+    void aJumpToTheEndDoesNotTellARemovedUserHowFarTheRoomHasGot() {
+        createWithBob("a", "");
+        String subscribe = "subscribe {subscription_id: 1 channel: '" + namespace + ":a' summaries {behind_max: 1}}";
+        try (AccessProbe waiting =
+                cluster.storage.rpc("Messaging/Session", token("bob"), "hello {version: 1}", subscribe)) {
+            waiting.await("subscribed");
+            say(ann, "a", "before");
+            long removal = offset(change(ann, "a", "'remove','user':'bob'"));
+            // More than the ring holds.
+            for (int i = 0; i < 30; i++) {
+                say(ann, "a", "x".repeat(50_000));
+            }
+
+            waiting.send("demand {subscription_id: 1 messages: 100}");
+
+            waiting.await("NOT_PARTICIPANT");
+            assertFalse(waiting.has("last_serial: " + (removal + 30)), waiting::toString);
+        }
+    }
+
+    @Test
     void typingReachesOnlyParticipantsAndComesOnlyFromThem() {
         createWithBob("a", "");
         assertOk(subscribe(bob, "a", ""));
@@ -333,6 +354,19 @@ class ParticipantsIT {
     }
 
     @Test
+    void aDescriptionThatSubscribersCouldNotBeSentIsRefused() {
+        createWithBob("a", "");
+        for (int depth : List.of(127, 128)) {
+            String update = "publish {section {channels {channel: '" + namespace + ":a' messages {change {"
+                    + "kind: CHANGE_KIND_ROOM room {action: ROOM_ACTION_UPDATE description: '"
+                    + "[".repeat(depth) + "]".repeat(depth) + "'}}}}}}";
+            try (AccessProbe call = cluster.storage.rpc("Messaging/Publish", token("ann"), update)) {
+                call.await(depth == 127 ? AccessProbe.END + "OK" : "nested 128 levels deep");
+            }
+        }
+    }
+
+    @Test
     void theOptionIsFixedAtCreationAndMalformedChangesNameTheirField() {
         try (AccessProbe altered = cluster.storage.rpc(
                 "Admin/AlterNamespace", AccessCluster.ROOT, "name: 'chat' rooms {participants: true}")) {
@@ -369,15 +403,18 @@ class ParticipantsIT {
     }
 
     private EdgeClient connect(String user, AccessCluster.Node node) {
-        String token = AccessCluster.token(
+        EdgeClient client = new EdgeClient(node.server.edgeAddress().orElseThrow());
+        clients.add(client);
+        assertOk(client.ask("connect", json("{'token':'" + AccessCluster.bare(token(user)) + "'}")));
+        return client;
+    }
+
+    private String token(String user) {
+        return AccessCluster.token(
                 "users",
                 user,
                 "'caps':[{'channels':'" + namespace
                         + ":*','permissions':['subscribe','publish','history','presence']}]");
-        EdgeClient client = new EdgeClient(node.server.edgeAddress().orElseThrow());
-        clients.add(client);
-        assertOk(client.ask("connect", json("{'token':'" + AccessCluster.bare(token) + "'}")));
-        return client;
     }
 
     private JsonNode subscribe(EdgeClient client, String room, String more) {

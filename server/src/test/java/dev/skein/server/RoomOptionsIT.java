@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.core.Limits;
+import dev.skein.server.gateway.protocol.EdgeLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -302,6 +304,81 @@ class RoomOptionsIT {
         try (AccessProbe call = cluster.storage.rpc("Changes/CountUnread", token, "channels: " + channels)) {
             call.await("(?s)(PERMISSION_DENIED.*){4}(unread: 1.*){2}");
         }
+    }
+
+    @Test
+    void whereWritesAreLimitedAUsersAppendsAreFewerThanAServices() {
+        create("appends", "user_writes_per_second: 1000");
+        EdgeClient eve = connect("eve", cluster.gateway);
+        assertAccepted(publish(eve, "a", "'data':1"));
+        String append = "'data':1,'change':{'kind':'append','target':1}";
+        for (int i = 0; i < Limits.APPENDED_BYTES_MAX / Limits.LIMITED_APPEND_BYTES_MIN; i++) {
+            assertAccepted(publish(eve, "a", append));
+        }
+
+        assertEquals(195, publish(eve, "a", append).at("/error/code").asInt());
+
+        assertAccepted(publish(eve, "a", "'data':2,'change':{'kind':'edit','target':1}"));
+        String ofService = "payload: '1' user: 'eve' change {kind: CHANGE_KIND_APPEND target: 1}";
+        for (int i = 0; i < 2; i++) {
+            cluster.asRoot("Messaging/Publish", publishing(ofService));
+        }
+        for (int i = 1; i < Limits.APPENDED_BYTES_MAX / Limits.LIMITED_APPEND_BYTES_MIN; i++) {
+            assertAccepted(publish(eve, "a", append));
+        }
+    }
+
+    @Test
+    void theHeadersOfAUsersAppendsCountAsAppendedBytes() {
+        create("headers", "");
+        assertAccepted(publish(connect("eve", cluster.gateway), "a", "'data':1"));
+        String append = "payload: '1' change {kind: CHANGE_KIND_APPEND target: 1} headers {key: 'x' value: '"
+                + "x".repeat(100_000) + "'}";
+
+        for (String end : List.of("OK", "OK", "FAILED_PRECONDITION")) {
+            try (AccessProbe call = cluster.storage.rpc("Messaging/Publish", token("eve"), publishing(append))) {
+                call.await(AccessProbe.END + end);
+            }
+        }
+    }
+
+    @Test
+    void aPageOfHeadersThatJsonEscapesKeepsItsLimitAndSkipsNothing() {
+        create("escapes", "");
+        for (int i = 0; i < 7; i++) {
+            cluster.asRoot(
+                    "Messaging/Publish",
+                    publishing("payload: '1' headers {key: 'x' value: '" + "\\001".repeat(30_000) + "'}"));
+        }
+        EdgeClient ann = connect("ann", cluster.gateway);
+
+        for (String method : List.of("history", "folded_history")) {
+            int messages = 0;
+            long before = 0;
+            do {
+                JsonNode page = call(ann, method, "{'channel':'escapes:a','before':" + before + "}")
+                        .at("/rpc/data");
+                assertTrue(page.toString().length() <= EdgeLimits.ANSWER_BYTES_MAX, method);
+                messages += page.path("publications").size();
+                before = page.path("before").asLong();
+            } while (before != 0);
+            assertEquals(7, messages, method);
+        }
+    }
+
+    @Test
+    void aUsersHeadersCountTowardsTheMessageSizeAsBrowsersReceiveThem() {
+        create("inflated", "");
+        String message = "payload: '1' headers {key: 'x' value: '" + "\\001".repeat(50_000) + "'}";
+
+        try (AccessProbe call = cluster.storage.rpc("Messaging/Publish", token("eve"), publishing(message))) {
+            call.await("with its headers as JSON");
+        }
+        assertFalse(cluster.asRoot("Messaging/Publish", publishing(message)).has("as JSON"));
+    }
+
+    private String publishing(String message) {
+        return "publish {section {channels {channel: '" + namespace + ":a' messages {" + message + "}}}}";
     }
 
     private void create(String name, String rooms) {

@@ -117,7 +117,7 @@ record SectionApplier(
                 && isChange(section)
                 && known(section, keys, 0) == 0
                 && !RoomTable.isRoomChange(section)) {
-            Publication settled = changes.check(keys[0], section.message(0));
+            Publication settled = changes.check(keys[0], section);
             boolean clearsUnread = settled instanceof Publication.Taken
                     && progress.hasParticipants()
                     && rooms.clearsUnread(section)

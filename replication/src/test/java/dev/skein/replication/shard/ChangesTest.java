@@ -86,6 +86,17 @@ final class ChangesTest {
     }
 
     @Test
+    void aPageEndsOnceItHasReadMuchMoreThanItReturns() {
+        for (int i = 0; i < 30; i++) {
+            String serial = room.send(message("eve", "x".repeat(200_000)));
+            room.send(change("eve", "edit", Long.parseLong(serial), "y"));
+        }
+
+        assertEquals(21, ChangingShard.page(shard, "", 0, 50).getMessagesCount());
+        assertEquals(30, folded(shard, "").size());
+    }
+
+    @Test
     void limitsRefuseAChangeButNeverADeletion() {
         room.sendAll(List.of(message("ann", ""), message("ann", "")));
         room.sendAll(IntStream.range(0, Limits.REACTION_KINDS_MAX)

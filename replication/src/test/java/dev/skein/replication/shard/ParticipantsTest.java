@@ -4,6 +4,7 @@ import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_ADD;
 import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_BAN;
 import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_CREATE;
 import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_FORGET;
+import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_LEAVE;
 import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_MUTE;
 import static dev.skein.proto.client.v1.RoomAction.ROOM_ACTION_REMOVE;
 import static dev.skein.replication.shard.ChangingShard.message;
@@ -27,9 +28,11 @@ import dev.skein.replication.control.RoomRules;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The state of rooms with participants, and its limits. The server's tests have the roles. */
@@ -144,7 +147,17 @@ final class ParticipantsTest {
                 })
                 .toList();
 
-        assertEquals(List.of("2", "2", "2", "2", "2", "2", "ROOM_LIMIT", "ROOM_LIMIT"), outcomes);
+        assertEquals(List.of("2", "2", "2"), outcomes.subList(0, 3));
+        assertEquals(Collections.nCopies(5, "ROOM_LIMIT"), outcomes.subList(3, 8));
+        send(byUser("chat:spam0", change("bob", ROOM_ACTION_LEAVE, "")));
+        assertEquals("2", send(byUser("chat:spam3", change("eve", ROOM_ACTION_ADD, "bob"))));
+        List<String> ofOthers = Stream.of("ann", "cy", "di", "ed")
+                .map(user -> {
+                    send(byUser("chat:" + user, change(user, ROOM_ACTION_CREATE, "")));
+                    return send(byUser("chat:" + user, change(user, ROOM_ACTION_ADD, "bob")));
+                })
+                .toList();
+        assertEquals(List.of("2", "2", "2", "ROOM_LIMIT"), ofOthers);
         assertEquals("2", send(section("chat:spam7", change("", ROOM_ACTION_ADD, "bob"))));
         assertEquals("1", send(byUser("chat:own", change("bob", ROOM_ACTION_CREATE, ""))));
         assertEquals("ROOM_LIMIT", send(byUser("chat:more", change("bob", ROOM_ACTION_CREATE, ""))));

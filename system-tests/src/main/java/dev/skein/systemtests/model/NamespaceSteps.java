@@ -128,6 +128,7 @@ final class NamespaceSteps {
 
     void erase() {
         nodes.awaitSettled();
+        awaitResidency();
         for (String name : model.namespaces()) {
             // Erasing the originals must cover their dead letters.
             if (!name.equals(Model.LETTER_NAMESPACE)) {
@@ -137,6 +138,21 @@ final class NamespaceSteps {
             }
         }
         Disks.check(nodes, model);
+    }
+
+    /** The balancer reports a move only from its next round on. */
+    private void awaitResidency() {
+        String outside = nodes.at(Site.US).id();
+        eventually(() -> await(admin().status(true)).namespaces().stream()
+                .filter(each -> model.namespaces().contains(each.name())
+                        && model.namespace(each.name()).isHomeOnly())
+                .flatMap(each -> each.shardStatus().stream())
+                .forEach(shard -> expect(
+                        shard.replicas().stream()
+                                .noneMatch(replica -> replica.node().equals(outside)),
+                        "replicas outside the home region",
+                        shard,
+                        "none")));
     }
 
     void backup(Operation.Backup step) {
@@ -182,7 +198,9 @@ final class NamespaceSteps {
         RestoreOptions options =
                 ago == 0 ? latest : latest.withUntil(increment.completed).withUndoRemovals(!keeps);
         Calls.change(() -> nodes.operator().backups().restore(backup, options), Reason.ALREADY_EXISTS);
-        model.restore(increment.contents, newest, step.source(), step.namespace(), !keeps);
+        List<Model> since =
+                increments.subList(0, ago + 1).stream().map(Increment::contents).toList();
+        model.restore(since, step.source(), step.namespace(), !keeps);
         readers.awaitRemovals(step.namespace() + ":");
     }
 

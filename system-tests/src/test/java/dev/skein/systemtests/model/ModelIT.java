@@ -87,6 +87,18 @@ class ModelIT {
 
     @Test
     @Tag("slow")
+    void anErasureWaitsForTheReplicaThatResidencyHasJustMovedAway(@TempDir Path directory) throws IOException {
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false, false),
+                new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
+                new Operation.Erase(),
+                new Operation.SetResidency("red", true),
+                new Operation.Erase());
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.silent()));
+    }
+
+    @Test
+    @Tag("slow")
     void participantsOutliveTheirChanges(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(

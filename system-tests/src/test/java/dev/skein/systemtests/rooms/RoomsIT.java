@@ -119,6 +119,26 @@ class RoomsIT {
     }
 
     @Test
+    void aPageOfLargeEntriesEndsEarlyAndSkipsNoRoom() {
+        createNamespace("large");
+        for (int i = 0; i < 40; i++) {
+            create("large:" + i, "eve", "bob");
+            say("eve", "large:" + i, "x".repeat(3_500));
+        }
+        create("large:escaped", "eve", "bob");
+        OutgoingMessage escaped = OutgoingMessage.of("x").withHeader("h", "\u0001".repeat(1_000));
+        await(client.publish("large:escaped", escaped.withUser("eve")));
+
+        eventually(() -> {
+            RoomPage first = await(as("bob").list(RoomQuery.of("large").withLimit(100)));
+            assertTrue(first.rooms().get(0).lastMessageOmitted());
+            assertTrue(first.rooms().size() < 30, "" + first.rooms().size());
+            RoomPage second = await(as("bob").list(first.next().orElseThrow()));
+            assertEquals(41, first.rooms().size() + second.rooms().size());
+        });
+    }
+
+    @Test
     void aWatchIsExactAgainAfterItsNodeHasCrashed() {
         createNamespace("live");
         Stream.of("live:a", "live:b", "live:c").forEach(room -> create(room, "ann", "bob"));
@@ -293,7 +313,8 @@ class RoomsIT {
     }
 
     private static long occurrences(File file, String text) {
-        File[] children = file.listFiles(child -> !child.getName().equals("audit"));
+        // A snapshot of the control group may have one user's revocation and not yet the other's.
+        File[] children = file.listFiles(child -> !List.of("audit", "CONTROL").contains(child.getName()));
         try {
             return children != null
                     ? Stream.of(children)

@@ -67,10 +67,10 @@ public final class ChangeApplier implements RemovalListener {
     }
 
     /** A refusal, or the receipt of an earlier change with the same effect. Null if the change is to be stored. */
-    public @Nullable Publication check(ChannelKey channel, ByteString body) {
-        MessageBody message = MessageFields.decode(body);
+    public @Nullable Publication check(ChannelKey channel, SectionView section) {
+        MessageBody message = MessageFields.decode(section.message(0));
         ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
-        return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, message)).verdict();
+        return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, section, message)).verdict();
     }
 
     /** Whether a read marker names an earlier message than its user's present one. */

@@ -23,7 +23,7 @@ import dev.skein.wire.SectionView;
  * @param user see {@link #user(ChannelKey, String)}
  * @param target the serial that a change refers to
  * @param reaction a hash other than 0; 0 for other kinds
- * @param payloadBytes of an append
+ * @param payloadBytes what an append counts towards the limit: its payload, or more if its section says so
  */
 public record Label(ChangeKind kind, ByteString user, long target, long reaction, int payloadBytes) {
     public static final int USER_BYTES = 12;
@@ -35,6 +35,9 @@ public record Label(ChangeKind kind, ByteString user, long target, long reaction
     public static Label of(ChannelKey channel, SectionView section, MessageBody body) {
         Label label = of(channel, body);
         boolean isLetter = section.firstSequence() == 1 && LetterFormat.isLetter(section.producer());
+        if (label.kind == ChangeKind.CHANGE_KIND_APPEND && section.appendBytes() > label.payloadBytes) {
+            return new Label(label.kind, label.user, label.target, label.reaction, section.appendBytes());
+        }
         return isLetter && !label.isChange() ? original(ByteString.EMPTY) : label;
     }
 

@@ -27,6 +27,7 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.JsonEscapes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,8 +44,11 @@ import org.jspecify.annotations.Nullable;
  * message, its last edit and the appends after that. Earlier edits, reactions and markers cost nothing.
  */
 final class FoldedReader {
-    /** Expired messages and appends that a page may read. Reached: the page ends. */
+    /** Expired messages, appends and names of reactions that a page may read. Reached: the page ends. */
     private static final int EXTRA_READS_MAX = 2_048;
+
+    /** Bytes that a page may read, among them replaced payloads and the headers of appends. Reached: the page ends. */
+    private static final int READ_BYTES_MAX = 4 << 20;
 
     private final StoreReader view;
     private final StoredEntries entries;
@@ -63,6 +67,7 @@ final class FoldedReader {
 
     private long bytesLeft;
     private int extraReads;
+    private long readBytes;
 
     // The slice that was read last for an original, which often holds the next one too.
     private long sliceSerial;
@@ -128,8 +133,11 @@ final class FoldedReader {
         extraReads = 0;
         for (Original original : page) {
             long serial = original.message().serial();
+            if (extraReads >= EXTRA_READS_MAX || readBytes >= READ_BYTES_MAX) {
+                return serial;
+            }
             List<Long> hashes = reactionsByName(original);
-            if (extraReads >= EXTRA_READS_MAX || !take(fold(original, hashes))) {
+            if (!take(fold(original, hashes))) {
                 return serial;
             }
             Lists.reverse(hashes).forEach(hash -> reactions.addFirst(new ChangeRows.Reaction(serial, hash)));
@@ -176,7 +184,12 @@ final class FoldedReader {
     }
 
     private boolean take(FoldedMessage message) {
-        bytesLeft -= message.getSerializedSize();
+        bytesLeft -= message.getSerializedSize()
+                + JsonEscapes.bytes(message.getMessage().getBody().getHeadersList())
+                + JsonEscapes.bytes(message.getKeptHeadersList());
+        for (ReactionTotal total : message.getReactionsList()) {
+            bytesLeft -= JsonEscapes.bytes(total.getReactionBytes());
+        }
         return (bytesLeft >= 0 || newestFirst.isEmpty()) && newestFirst.add(message);
     }
 
@@ -253,12 +266,18 @@ final class FoldedReader {
         long serial = original.message().serial();
         Located content = original.content();
         if (content.serial() != serial) {
-            revisions.edit(entries.body(channel, content), content.timeMillis());
+            revisions.edit(readChange(content), content.timeMillis());
         }
         if (original.version() > content.serial()) {
-            rows.revisions(serial, content.serial()).forEach(append -> revisions.append(entries.body(channel, append)));
+            rows.revisions(serial, content.serial()).forEach(append -> revisions.append(readChange(append)));
         }
         return revisions.body();
+    }
+
+    private MessageBody readChange(Located change) {
+        PlacedMessage placed = entries.placed(channel, change);
+        readBytes += placed.body().size();
+        return StoredEntries.body(channel, placed, change);
     }
 
     private ReactionTotal total(Original original, long hash) {
@@ -275,6 +294,7 @@ final class FoldedReader {
                     .getChange()
                     .getReaction();
             reactionNames.put(hash, name);
+            extraReads++;
         }
         return name;
     }
@@ -283,6 +303,9 @@ final class FoldedReader {
         if (slice == null || sliceSerial != message.slice().shardSerial()) {
             slice = entries.messages(channel, message.run(), bytes -> {});
             sliceSerial = message.slice().shardSerial();
+            // A slice without offsets does not know its size.
+            readBytes += Math.max(
+                    message.run().bytes(), slice.apply(message.serial()).body().size());
         }
         return slice.apply(message.serial());
     }

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.read;
 
+import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
@@ -36,7 +37,8 @@ final class Revisions {
 
     /** A publisher's own headers stay with the append, because no limit bounds their sum. */
     void append(MessageBody append) {
-        folded.addAppends(append.getPayload());
+        // A copy, because the payload shares its array with the headers.
+        folded.addAppends(UnsafeByteOperations.unsafeWrap(append.getPayload().toByteArray()));
         if (isOfClient(append)) {
             overwrite(new ArrayList<>(body.getHeadersList()), append);
         }

@@ -192,6 +192,7 @@ final class RoomReader {
                 .setUnread(count.getUnread())
                 .setMoreUnread(count.getMore())
                 .setMarkedUnread(own.getMarkedUnread())
+                .setInvitation(own.getInvitation())
                 .setPosition(end(head));
         new LastMessage(new ChangeRows(view, head), entries, progress.logTime).addTo(listed, RoomRows.firstSerial(own));
     }

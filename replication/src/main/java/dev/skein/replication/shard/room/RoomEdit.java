@@ -1,7 +1,9 @@
 package dev.skein.replication.shard.room;
 
 import static dev.skein.replication.shard.room.RoomRows.takesPart;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.MessageBody;
@@ -165,8 +167,12 @@ final class RoomEdit {
         ParticipantRecord present = rows.participant(channel, name);
         require(!present.getBanned(), "user", name, "one who is not banned from " + channel);
         if (!takesPart(present)) {
-            checkLimits(name);
+            long invitation = byUser && !name.equals(author)
+                    ? Hashing.sha256().hashString(name + "\0" + author, UTF_8).asLong() | 1
+                    : 0;
+            checkLimits(name, invitation);
             edit(name, user -> user.setRole(role)
+                    .setInvitation(invitation)
                     .clearStaysOut()
                     .setJoinedSerial(serial)
                     .setJoinedMs(progress.logTime)
@@ -174,13 +180,16 @@ final class RoomEdit {
         }
     }
 
-    /** Other users cannot fill a user's list, so the user and the backend can always add to it. */
-    private void checkLimits(String name) {
+    /**
+     * Other users cannot fill a user's list, so the user and the backend can always add to it. Each of them adds only
+     * while more places are free than they have filled, so the last ones are left to others.
+     */
+    private void checkLimits(String name, long invitation) {
         if (room.getParticipants() >= Limits.PARTICIPANTS_MAX) {
             throw new ReplicationException(RoomRefusals.limit(
                     "participants of " + channel, room.getParticipants() + 1L, "at most " + Limits.PARTICIPANTS_MAX));
         }
-        boolean invited = byUser && !name.equals(author);
+        boolean invited = invitation != 0;
         long max = progress.policy.getUserRoomsMax() * (invited ? 3L : 4L) / 4;
         long count = rows.roomCount(name);
         if (count >= max) {
@@ -188,6 +197,13 @@ final class RoomEdit {
                     "rooms of user " + Printable.excerpt(name) + " in this shard",
                     count + 1,
                     "at most " + max + (invited ? " when another user adds them" : "")));
+        }
+        long own = invited ? rows.invitationCount(name, invitation) : 0;
+        if (own >= max - count) {
+            throw new ReplicationException(RoomRefusals.limit(
+                    "rooms in this shard to which you have added " + Printable.excerpt(name),
+                    own + 1,
+                    "at most " + (max - count) + " while they have so many"));
         }
     }
 

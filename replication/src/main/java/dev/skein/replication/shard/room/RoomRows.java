@@ -29,6 +29,9 @@ public record RoomRows(StoreReader state) {
     /** Rooms that keep a ban or a mute. They are apart, so that bans cannot slow down a user's list. */
     static final byte FORMER = 2;
 
+    /** For each user who has added this one to rooms, to how many of the present ones. */
+    private static final byte INVITATIONS = 3;
+
     private static final byte[] NOTHING = {};
 
     public static boolean takesPart(ParticipantRecord user) {
@@ -82,6 +85,15 @@ public record RoomRows(StoreReader state) {
     /** In how many of the shard's rooms a user is a participant. */
     long roomCount(String user) {
         return number(state.get(userKey(user, COUNT, "")));
+    }
+
+    /** How many of those rooms have the same {@link ParticipantRecord#getInvitation}. */
+    long invitationCount(String user, long invitation) {
+        return number(state.get(invitationKey(user, invitation)));
+    }
+
+    static byte[] invitationKey(String user, long invitation) {
+        return userKey(user, INVITATIONS, Long.toHexString(invitation));
     }
 
     /** Passes on each of a user's rooms, with the log time at which they joined. */

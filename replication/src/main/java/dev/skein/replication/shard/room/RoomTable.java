@@ -221,13 +221,22 @@ public final class RoomTable implements RemovalListener {
         }
         int more = (takesPart(record) ? 1 : 0) - (takesPart(before) ? 1 : 0);
         if (more != 0) {
-            setRoomCount(user, rows.roomCount(user) + more);
+            setCount(RoomRows.userKey(user, RoomRows.COUNT, ""), rows.roomCount(user) + more);
+        }
+        if (before.getInvitation() != record.getInvitation()) {
+            countInvitation(user, before.getInvitation(), -1);
+            countInvitation(user, record.getInvitation(), 1);
         }
         return more;
     }
 
-    private void setRoomCount(String user, long count) {
-        byte[] key = RoomRows.userKey(user, RoomRows.COUNT, "");
+    private void countInvitation(String user, long invitation, int more) {
+        if (invitation != 0) {
+            setCount(RoomRows.invitationKey(user, invitation), rows.invitationCount(user, invitation) + more);
+        }
+    }
+
+    private void setCount(byte[] key, long count) {
         if (count == 0) {
             writes.remove(key);
         } else {

@@ -2,6 +2,7 @@ package dev.skein.server.gateway.channel;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.Publication;
@@ -11,6 +12,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.TailMessage;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Publications;
@@ -20,6 +22,8 @@ import dev.skein.server.messaging.source.Positions;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.wire.JsonEscapes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -141,12 +145,19 @@ public final class Histories {
     }
 
     private static Answer answer(ChannelPage page) {
-        return new Answer.Page(page.extent(), publications(page), page.nextSerial());
-    }
-
-    private static List<Publication> publications(ChannelPage page) {
-        return page.messages().stream()
-                .map(message -> Publications.of(message, page.extent().epoch()))
-                .toList();
+        List<Publication> publications = new ArrayList<>();
+        long bytes = 0;
+        long escapes = 0;
+        for (TailMessage message : page.messages()) {
+            // The replica has counted the bytes as they are stored.
+            MessageBody body = message.stored().getBody();
+            bytes += body.getSerializedSize();
+            escapes += JsonEscapes.bytes(body.getHeadersList());
+            if (escapes > 0 && bytes + escapes > EdgeLimits.ANSWER_BYTES_MAX && !publications.isEmpty()) {
+                return new Answer.Page(page.extent(), publications, message.serial());
+            }
+            publications.add(Publications.of(message, page.extent().epoch()));
+        }
+        return new Answer.Page(page.extent(), publications, page.nextSerial());
     }
 }

@@ -14,6 +14,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.runtime.JsonText;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.JsonEscapes;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,11 @@ final class BodyCheck {
         try {
             section.body(ordinal, body);
             walk(ordinal);
+            int escapes = escapesOfUser(ordinal, bytes);
+            if (bytes + escapes > facts.messageBytesMax()) {
+                String name = SectionRefusals.messageName(part, place) + " with its headers as JSON";
+                return SectionRefusals.messageTooLarge(name, bytes + escapes, facts);
+            }
             if ((hasChange || (hasUser && !authored)) && !facts.changes()) {
                 return facts.changesOff();
             }
@@ -114,6 +120,14 @@ final class BodyCheck {
             return invalid(
                     SectionRefusals.messageName(part, place), malformed.getMessage(), "a serialised MessageBody");
         }
+    }
+
+    /** Browsers get headers as JSON, so a user could otherwise send them several times the limit. */
+    private int escapesOfUser(int ordinal, int bytes) throws InvalidProtocolBufferException {
+        return authored && (long) JsonEscapes.GROWTH_MAX * bytes > facts.messageBytesMax()
+                ? JsonEscapes.bytes(
+                        MessageBody.parseFrom(section.message(ordinal)).getHeadersList())
+                : 0;
     }
 
     /** Of a field that comes twice the last one counts, as for every reader. */

@@ -28,7 +28,7 @@ public final class ModerationAudit {
 
     /**
      * Records per credential, node and hour, so that the moderator of one room cannot push all other records out of the
-     * audit log. Reached: the change goes only to the node's log.
+     * audit log. Reached: the change goes only to the node's log, unless it is refused or a retry.
      */
     public static final int RECORDS_PER_HOUR_MAX = 1_000;
 
@@ -59,13 +59,17 @@ public final class ModerationAudit {
         Audit.Action action = action(actor, section.channel(0), body);
         ActorHour now = new ActorHour(actor, TimeUnit.NANOSECONDS.toHours(time.nanoTime()));
         if (counts.asMap().merge(now, 1L, Long::sum) > RECORDS_PER_HOUR_MAX) {
-            log.info(
-                    "{} {} [{}] by {}: over the audit log's limit",
-                    action.name(),
-                    action.target(),
-                    action.details(),
-                    actor);
-            return reply;
+            return reply.andThen(outcome -> {
+                if (outcome instanceof PublishOutcome.Accepted accepted
+                        && !accepted.receipts().get(0).getDuplicate()) {
+                    log.info(
+                            "{} {} [{}] by {}: over the audit log's limit",
+                            action.name(),
+                            action.target(),
+                            action.details(),
+                            actor);
+                }
+            });
         }
         CompletableFuture<Receipt> result = new CompletableFuture<>();
         audit.record(action, () -> result);

@@ -1,5 +1,7 @@
 package dev.skein.server.messaging.publish;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessageBody;
@@ -74,5 +76,11 @@ final class RoomChangeCheck {
                 ? null
                 : JsonText.problem(change.getDescriptionBytes().toByteArray(), false);
         Checks.check(problem == null, "change.room.description", String.valueOf(problem), "JSON");
+        // Subscribers get it inside the change, which must itself be JSON that the gateway can send.
+        Checks.check(
+                bytes == 0 || JsonText.problem(("[" + change.getDescription() + "]").getBytes(UTF_8), false) == null,
+                "change.room.description",
+                "nested 128 levels deep",
+                "at most 127");
     }
 }

@@ -1,9 +1,9 @@
 package dev.skein.server.messaging.publish;
 
-import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.RoomOptions;
 import dev.skein.proto.error.v1.Error;
@@ -15,6 +15,7 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.RateBucket;
 import dev.skein.server.access.Writer;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.server.runtime.Tickers;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -73,12 +74,7 @@ public final class WriteLimits {
         this.time = time;
         this.users = CacheBuilder.newBuilder()
                 .expireAfterAccess(FORGOTTEN_AFTER)
-                .ticker(new Ticker() {
-                    @Override
-                    public long read() {
-                        return time.nanoTime();
-                    }
-                })
+                .ticker(Tickers.of(time))
                 .build();
     }
 
@@ -114,10 +110,13 @@ public final class WriteLimits {
                 return onlyRetry(publish, buckets, exceeded("writes", namespace, perSecond, waitNanos));
             }
         }
+        CheckedPublish marked = writer.isUser() && shards.featureLevel() >= FeatureLevel.CROWDS
+                ? AppendCosts.marked(publish, rooms)
+                : publish;
         return new Decision(
                 pauseMillis == 0
-                        ? publish
-                        : publish.with(PublishSection.newBuilder().setPauseMs(pauseMillis)),
+                        ? marked
+                        : marked.with(PublishSection.newBuilder().setPauseMs(pauseMillis)),
                 null);
     }
 

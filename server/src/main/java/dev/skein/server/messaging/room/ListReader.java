@@ -1,10 +1,12 @@
 package dev.skein.server.messaging.room;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.primitives.Longs;
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.ListRoomsResponse;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -76,16 +79,37 @@ record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requ
                     .sorted(RoomOrder.LATEST_FIRST)
                     .limit(limit)
                     .toList();
-            String next = ranked.found.size() > limit ? cursor(page.get(limit - 1)) : "";
             return listed(page.stream().map(RankedRoom::getChannel).toList())
-                    .thenApply(listed -> ListRoomsResponse.newBuilder()
-                            .addAllRooms(listed.found.stream()
-                                    .sorted(Comparator.comparing(ListReader::rankOf, RoomOrder.LATEST_FIRST))
-                                    .toList())
-                            .setNext(next)
+                    .thenApply(listed -> fit(page, listed.found, ranked.found.size())
                             .setPartial(ranked.partial || listed.partial)
                             .build());
         });
+    }
+
+    /** Strangers can add a user to rooms and fill their entries, so a page ends at a size. */
+    private static ListRoomsResponse.Builder fit(List<RankedRoom> page, List<ListedRoom> listed, int rankedCount) {
+        Map<String, ListedRoom> byChannel =
+                Maps.uniqueIndex(listed, room -> room.getRoom().getChannel());
+        List<ListedRoom> kept = new ArrayList<>();
+        int passed = 0;
+        for (long bytes = 0; passed < page.size() && bytes < Limits.ROOM_LIST_BYTES_MAX; passed++) {
+            ListedRoom room = byChannel.get(page.get(passed).getChannel());
+            if (room != null) {
+                kept.add(forClient(room));
+                bytes += EntryPace.bytes(room);
+            }
+        }
+        kept.sort(Comparator.comparing(ListReader::rankOf, RoomOrder.LATEST_FIRST));
+        return ListRoomsResponse.newBuilder()
+                .addAllRooms(kept)
+                .setNext(rankedCount > passed ? cursor(page.get(passed - 1)) : "");
+    }
+
+    /** With the hash of the inviter, the user could confirm the name of one who was erased. */
+    static ListedRoom forClient(ListedRoom room) {
+        return room.getInvitation() == 0
+                ? room
+                : room.toBuilder().clearInvitation().build();
     }
 
     /** In no order. */

@@ -12,8 +12,12 @@ import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,6 +45,7 @@ final class UserList {
     private final Requester client;
     private final Loop loop;
     private final List<RoomListWatch> watches = new ArrayList<>(1);
+    private final Map<RoomListWatch, EntryPace> paces = new HashMap<>(2);
     private boolean loaded;
     private boolean busy;
     private boolean restartDue;
@@ -64,17 +69,26 @@ final class UserList {
             return;
         }
         watches.add(watch);
+        paces.put(watch, new EntryPace(loop, channel -> {
+            watch.changed(channel);
+            proceed();
+        }));
         proceed();
     }
 
     void remove(RoomListWatch watch) {
         watches.remove(watch);
+        Optional.ofNullable(paces.remove(watch)).ifPresent(EntryPace::close);
         proceed();
     }
 
-    /** A room that it follows has changed. */
+    /** A room that it follows has changed. One that waits for its turn is read then anyway. */
     void changed(String channel) {
-        watches.forEach(watch -> watch.changed(channel));
+        paces.forEach((watch, pace) -> {
+            if (!pace.isWaiting(channel)) {
+                watch.changed(channel);
+            }
+        });
         proceed();
     }
 
@@ -82,7 +96,8 @@ final class UserList {
     void ownChanged(String channel) {
         ownChanges++;
         namespace.follow(this, List.of(channel));
-        changed(channel);
+        watches.forEach(watch -> watch.changed(channel));
+        proceed();
     }
 
     void restart() {
@@ -100,6 +115,8 @@ final class UserList {
     void end(Error error) {
         watches.forEach(watch -> watch.end(error));
         watches.clear();
+        paces.values().forEach(EntryPace::close);
+        paces.clear();
         proceed();
     }
 
@@ -131,7 +148,15 @@ final class UserList {
         // The other clients come first next time.
         watches.remove(watch);
         watches.add(watch);
-        return watch.needsPage ? page(reader, watch) : update(reader, watch);
+        EntryPace pace = Objects.requireNonNull(paces.get(watch));
+        boolean behind = watch.hasBacklog() || pace.waitingRemovals() > RoomListWatch.BACKLOG_ROOMS;
+        if ((watch.needsPage || behind) && pace.admitsPage()) {
+            return page(reader, watch);
+        }
+        if (watch.hasUpdate()) {
+            return update(reader, watch, watch.takeChanged(pace::wasSent));
+        }
+        return then(CompletableFuture.completedFuture(watch), this::pause, () -> {});
     }
 
     private CompletableFuture<?> load(ListReader reader) {
@@ -162,6 +187,7 @@ final class UserList {
         return then(
                 reader.page("", watch.limit),
                 page -> {
+                    Optional.ofNullable(paces.get(watch)).ifPresent(pace -> pace.reset(page.getRoomsList()));
                     send(
                             watch,
                             RoomListUpdate.newBuilder()
@@ -174,8 +200,7 @@ final class UserList {
                 () -> watch.needsPage = true);
     }
 
-    private CompletableFuture<?> update(ListReader reader, RoomListWatch watch) {
-        List<String> channels = watch.takeChanged();
+    private CompletableFuture<?> update(ListReader reader, RoomListWatch watch, List<String> channels) {
         long changesBefore = ownChanges;
         return then(
                 reader.listed(channels),
@@ -189,12 +214,7 @@ final class UserList {
                     if (changesBefore == ownChanges) {
                         removed.forEach(channel -> namespace.unfollow(this, channel));
                     }
-                    send(
-                            watch,
-                            RoomListUpdate.newBuilder()
-                                    .addAllRooms(listed.found())
-                                    .addAllRemoved(removed)
-                                    .setPartial(listed.partial()));
+                    sendInTurn(watch, listed.found(), removed, listed.partial());
                     restartIfFailed(listed.partial());
                     if (listed.partial()) {
                         watch.needsPage = true;
@@ -214,17 +234,41 @@ final class UserList {
         }
     }
 
+    private void sendInTurn(RoomListWatch watch, List<ListedRoom> found, Set<String> removed, boolean partial) {
+        EntryPace pace = paces.get(watch);
+        if (pace == null) {
+            return;
+        }
+        RoomListUpdate.Builder update = RoomListUpdate.newBuilder().setPartial(partial);
+        found.stream().filter(pace::admits).map(ListReader::forClient).forEach(update::addRooms);
+        removed.stream().filter(pace::admitsRemoval).forEach(update::addRemoved);
+        boolean allWait = update.getRoomsCount() + update.getRemovedCount() == 0 && found.size() + removed.size() > 0;
+        if (!allWait || isPartial(partial)) {
+            send(watch, update);
+        } else {
+            pause(watch);
+        }
+    }
+
+    private void pause(RoomListWatch watch) {
+        watch.sending = true;
+        resumeLater(watch);
+    }
+
     private void send(RoomListWatch watch, RoomListUpdate.Builder update) {
         watch.sending = true;
-        watch.send(
-                update.setPartial(update.getPartial()
-                                || restartDue
-                                || namespace.feed().lacksShards())
-                        .build(),
-                () -> loop.schedule(PAUSE_MILLIS, () -> {
-                    watch.sending = false;
-                    proceed();
-                }));
+        watch.send(update.setPartial(isPartial(update.getPartial())).build(), () -> resumeLater(watch));
+    }
+
+    private boolean isPartial(boolean ofRead) {
+        return ofRead || restartDue || namespace.feed().lacksShards();
+    }
+
+    private void resumeLater(RoomListWatch watch) {
+        loop.schedule(PAUSE_MILLIS, () -> {
+            watch.sending = false;
+            proceed();
+        });
     }
 
     /** Handles a read's outcome on the loop, and then looks for more work: after a pause if it has failed. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What a cluster holds, as the manual promises it. It knows no shards, logs or caches. Time moves in whole hours, and
@@ -196,9 +197,18 @@ public final class Model {
         return copy;
     }
 
-    /** A restore leaves out groups whose names are taken. Its rooms may come from the newest increment. */
-    public void restore(Model backup, Model newest, String source, String target, boolean undoRemovals) {
+    /** A restore leaves out groups whose names are taken. Rooms and settings may come from later increments. */
+    public void restore(List<Model> newestFirst, String source, String target, boolean undoRemovals) {
+        Model backup = newestFirst.get(newestFirst.size() - 1);
+        Model newest = newestFirst.get(0);
         namespaces.put(target, backup.namespace(source).copy());
+        List<NamespaceModel> since = newestFirst.subList(0, newestFirst.size() - 1).stream()
+                .flatMap(increment -> Stream.ofNullable(increment.namespaces.get(source)))
+                .filter(each -> each.identity.equals(namespace(target).identity))
+                .toList();
+        if (undoRemovals && !since.isEmpty()) {
+            namespace(target).takeSettingsOf(since);
+        }
         newest.erasures.stream().skip(backup.erasures.size()).forEach(erasure -> repeat(erasure, namespace(target)));
         NamespaceModel later = newest.namespaces.get(source);
         if (later != null && later.identity.equals(namespace(target).identity)) {

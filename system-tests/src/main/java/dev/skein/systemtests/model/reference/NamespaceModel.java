@@ -73,6 +73,15 @@ public final class NamespaceModel {
                 (name, channel) -> channel.takeRoomOf(Objects.requireNonNull(newest.channels.get(name)), undoRemovals));
     }
 
+    /** A restore takes the settings of the newest increment, and looks at the next one for the retention. */
+    void takeSettingsOf(List<NamespaceModel> newestFirst) {
+        NamespaceModel newest = newestFirst.get(0);
+        homeOnly = newest.homeOnly;
+        changes = newest.changes;
+        compacts = newest.compacts;
+        policy = policy.looser(newestFirst.get(newestFirst.size() - 1).policy);
+    }
+
     void setPolicy(Policy next) {
         policy = next;
         hasForgotten |= next.forgets();

@@ -73,13 +73,18 @@ public record RoomView(ChannelModel channel, String user) {
         return described()
                 .flatMap(described -> described.own.map(own -> new Listed(
                         described,
-                        lines().stream().reduce((older, newer) -> newer).map(line -> line.serial() + " " + line.text()),
+                        lines().stream().reduce((older, newer) -> newer).map(RoomView::preview),
                         lines().stream()
                                 .filter(line -> line.serial() > own.read
                                         && line.serial() >= own.joinedSerial
                                         && !line.author().equals(user))
                                 .count(),
                         room().isMarkedUnread(user))));
+    }
+
+    /** A list leaves out the text of a last message of more than 4 KiB. */
+    private static String preview(Fold.Line line) {
+        return line.serial() + " " + (line.text().length() > 4 << 10 ? "" : line.text());
     }
 
     private RoomModel room() {
