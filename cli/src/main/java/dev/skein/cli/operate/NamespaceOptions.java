@@ -210,6 +210,10 @@ final class NamespaceOptions {
         return change.build();
     }
 
+    boolean hasPreset() {
+        return preset != null;
+    }
+
     PresenceChange presenceChange() {
         return new PresenceChange(
                 Optional.ofNullable(presence),

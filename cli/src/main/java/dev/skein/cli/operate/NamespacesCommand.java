@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,8 +94,34 @@ public final class NamespacesCommand implements Runnable {
                 .withRetentionChange(policy.retentionChange())
                 .withPresenceChange(policy.presenceChange());
         try (SkeinClient client = cluster.connect()) {
-            print(cluster.output(), List.of(BlockingClient.await(client.admin().alterNamespace(change))));
+            List<Namespace> before =
+                    policy.hasPreset() ? BlockingClient.await(client.admin().namespaces()) : List.of();
+            Namespace after = BlockingClient.await(client.admin().alterNamespace(change));
+            print(cluster.output(), List.of(after));
+            noteAdoption(cluster.output(), before, after);
         }
+    }
+
+    /** A preset can also loosen what was set before. */
+    private static void noteAdoption(Output output, List<Namespace> before, Namespace after) {
+        before.stream()
+                .filter(each -> each.spec().name().equals(after.spec().name()))
+                .flatMap(each ->
+                        differences("", NamespaceOptions.json(each.spec()), NamespaceOptions.json(after.spec())))
+                .forEach(output::note);
+    }
+
+    private static Stream<String> differences(String path, Map<?, ?> before, Map<?, ?> after) {
+        return after.entrySet().stream().flatMap(option -> {
+            Object was = before.get(option.getKey());
+            if (was instanceof Map<?, ?> earlier && option.getValue() instanceof Map<?, ?> later) {
+                return differences(path + option.getKey() + ".", earlier, later);
+            }
+            return Objects.equals(was, option.getValue())
+                    ? Stream.empty()
+                    : Stream.of("changed " + path + option.getKey() + " from " + Objects.toString(was, "unset") + " to "
+                            + option.getValue());
+        });
     }
 
     @Command(
@@ -109,14 +137,18 @@ public final class NamespacesCommand implements Runnable {
         change = policy.presence().map(change::withPresence).orElse(change);
         boolean replaces = change.retention().isPresent() || change.presence().isPresent();
         try (SkeinClient client = cluster.connect()) {
-            List<Namespace> before =
-                    replaces ? BlockingClient.await(client.admin().namespaces()) : List.of();
+            List<Namespace> before = replaces || policy.hasPreset()
+                    ? BlockingClient.await(client.admin().namespaces())
+                    : List.of();
             Namespace after = BlockingClient.await(client.admin().alterNamespace(change));
             List<String> reset = before.stream()
                     .filter(each -> each.spec().name().equals(name))
                     .flatMap(each -> policy.reset(each.spec(), after.spec()).stream())
                     .toList();
             cluster.output().print(Json.of("namespaces", List.of(json(after)), "reset", reset), table(List.of(after)));
+            if (policy.hasPreset()) {
+                noteAdoption(cluster.output(), before, after);
+            }
             if (!reset.isEmpty()) {
                 cluster.output().note("skein: warning: alter switched off or reset: " + String.join(" ", reset));
                 cluster.output().note("Use skein namespaces update to change only the given options.");

@@ -66,6 +66,13 @@ class RoomsCommandIT {
     }
 
     @Test
+    void adoptingAPresetListsWhatItChanges() {
+        skein(0, "namespaces create strict --shards 1 --slow-mode 30s");
+
+        assertHas(skein(0, "namespaces update strict --preset chat"), "changed rooms.slowModeMs from 30000 to 0");
+    }
+
+    @Test
     void aRoomIsCreatedUpdatedAndDescribed() {
         assertEquals("create description={}: serial 1\n", skein(0, "rooms create chat:a --as ann --description {}"));
         skein(0, "rooms update chat:a --open true");
