@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -146,6 +147,22 @@ class SummariesIT {
         }
 
         until(ann, pub -> pub.at("/skein_summary/viewers").asInt() == 1);
+    }
+
+    @Test
+    void aUsersSessionCannotMultiplyItselfInARoom() {
+        cluster.publish("chat:many", "1");
+        String[] frames = Stream.concat(
+                        Stream.of("hello {version: 1 name_leaders: true}"),
+                        IntStream.rangeClosed(1, 33)
+                                .mapToObj(id -> "subscribe {subscription_id: " + id
+                                        + " demand: 10 channel: 'chat:many' summaries {count_viewers: true}}"))
+                .toArray(String[]::new);
+
+        try (AccessProbe eve = cluster.storage.rpc("Messaging/Session", AccessCluster.token("users", "eve"), frames)) {
+            eve.await("subscriptions to this channel: 33");
+            eve.await("viewers: 32");
+        }
     }
 
     @Test

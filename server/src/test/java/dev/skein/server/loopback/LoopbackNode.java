@@ -64,7 +64,8 @@ public final class LoopbackNode implements AutoCloseable {
                         sessions,
                         fanout),
                 new Loops(THREADS));
-        client = serve(new MessagingCalls(messaging), new PresenceCalls(messaging));
+        MessagingCalls calls = new MessagingCalls(messaging);
+        client = serve(calls, new PresenceCalls(calls, messaging));
         peer = serve(messaging.nodeService(Optional.empty()));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", client.getPort())
                 .usePlaintext()

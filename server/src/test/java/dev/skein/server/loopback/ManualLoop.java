@@ -15,17 +15,20 @@ import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.server.testing.RecordingAudit;
 import io.grpc.netty.NettyChannelBuilder;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A loop and a clock that the test turns by hand. */
 public final class ManualLoop implements Loop, TimeSource {
 
     private static final int SESSIONS_MAX = 3;
 
-    private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
+    /** A loop-back shard answers from its own thread. */
+    private final Queue<Runnable> ready = new ConcurrentLinkedQueue<>();
+
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparing(Waiting::atNanos).thenComparing(Waiting::order));
     private long nowNanos = 1_000_000_000L;

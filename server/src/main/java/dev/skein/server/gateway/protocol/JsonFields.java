@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -116,7 +117,7 @@ public final class JsonFields {
         FieldDescriptor values = field.getMessageType().findFieldByNumber(2);
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             Message.Builder entry = into.newBuilderForField(field);
-            entry.setField(keys, parser.currentName());
+            entry.setField(keys, wellFormed(parser.currentName(), field));
             parser.nextToken();
             entry.setField(values, value(parser, text, values, entry, names));
             into.addRepeatedField(field, entry.build());
@@ -143,7 +144,7 @@ public final class JsonFields {
         switch (field.getJavaType()) {
             case STRING -> {
                 require(token == JsonToken.VALUE_STRING, field);
-                return parser.getText();
+                return wellFormed(parser.getText(), field);
             }
             case BOOLEAN -> {
                 require(token.isBoolean(), field);
@@ -239,6 +240,16 @@ public final class JsonFields {
 
     private static boolean isUnsigned(FieldDescriptor field) {
         return field.getType() == FieldDescriptor.Type.UINT32;
+    }
+
+    /** Protobuf would store half a surrogate pair as a question mark, and log a warning. */
+    private static String wellFormed(String text, FieldDescriptor field) throws IOException {
+        try {
+            var unused = Utf8.encodedLength(text);
+            return text;
+        } catch (IllegalArgumentException unpaired) {
+            throw new IOException(field.getName() + ": half a surrogate pair (expected: Unicode text)", unpaired);
+        }
     }
 
     private static void require(boolean condition, FieldDescriptor field) throws IOException {

@@ -6,6 +6,7 @@ import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -15,6 +16,10 @@ import java.util.function.Consumer;
  * by the session's loop.
  */
 final class CommandOrder {
+
+    /** Held commands that run before other users take their turns. It is more than can arrive meanwhile. */
+    static final int HELD_PER_STEP = 8;
+
     private final Loop loop;
     private final SessionChannels channels;
     private final Consumer<Command> run;
@@ -41,10 +46,10 @@ final class CommandOrder {
         return count <= EdgeLimits.COMMANDS_IN_FLIGHT_MAX && bytes <= EdgeLimits.WAITING_BYTES_MAX;
     }
 
-    /** The channel's subscribe was answered. The held commands run in a task of their own, not inside that call. */
+    /** The channel's subscribe was answered. The held commands run in later steps, not inside that call. */
     void answered(String channel) {
         if (held.containsKey(channel)) {
-            loop.execute(() -> resume(channel));
+            loop.execute(() -> channels.sendInTurn(() -> resume(channel)));
         }
     }
 
@@ -67,9 +72,12 @@ final class CommandOrder {
     }
 
     private void resume(String channel) {
-        // A command may end the session, which clears the map.
-        while (held.containsKey(channel) && !mustWait(channel, held.get(channel).element())) {
-            Queue<Command> queue = held.get(channel);
+        for (int i = 0; canResume(channel); i++) {
+            if (i == HELD_PER_STEP) {
+                channels.sendInTurn(() -> resume(channel));
+                return;
+            }
+            Queue<Command> queue = Objects.requireNonNull(held.get(channel));
             Command next = queue.remove();
             count--;
             bytes -= next.getSerializedSize();
@@ -78,6 +86,12 @@ final class CommandOrder {
             }
             run.accept(next);
         }
+    }
+
+    /** A command may end the session, which clears the map. */
+    private boolean canResume(String channel) {
+        Queue<Command> queue = held.get(channel);
+        return queue != null && !mustWait(channel, queue.element());
     }
 
     /** After a failover, {@code skein.publish} and the subscription wait for the new leader side by side. */

@@ -360,11 +360,17 @@ public final class EdgeSession implements Live {
         if (state == State.ENDED) {
             return;
         }
-        if (state == State.AUTHENTICATING || state == State.CONNECTING) {
+        if (state == State.AUTHENTICATING || state == State.CONNECTING || !early.isEmpty()) {
             early(command);
         } else if (state != State.CONNECTED) {
             first(command);
-        } else if (command.equals(Command.getDefaultInstance())) {
+        } else {
+            submit(command);
+        }
+    }
+
+    private void submit(Command command) {
+        if (command.equals(Command.getDefaultInstance())) {
             pong();
         } else if (command.getId() == 0 && !command.hasSend()) {
             close(Farewell.BAD_REQUEST);
@@ -526,8 +532,19 @@ public final class EdgeSession implements Live {
         for (var waiting = orders.takeWaiting(); waiting != null; waiting = orders.takeWaiting()) {
             obey(waiting);
         }
-        while (state == State.CONNECTED && !early.isEmpty()) {
-            handle(early.remove());
+        if (!early.isEmpty()) {
+            channels.sendInTurn(this::runEarly);
+        }
+    }
+
+    private void runEarly() {
+        for (int i = 0; i < CommandOrder.HELD_PER_STEP && !early.isEmpty(); i++) {
+            Command next = early.remove();
+            earlyBytes -= next.getSerializedSize();
+            submit(next);
+        }
+        if (!early.isEmpty()) {
+            channels.sendInTurn(this::runEarly);
         }
     }
 

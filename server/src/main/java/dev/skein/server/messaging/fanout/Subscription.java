@@ -122,7 +122,7 @@ public final class Subscription {
         this.channel = tail.located().name();
         this.shard = tail.located().shard();
         this.tail = tail;
-        this.summaries = request.hasSummaries() ? cursor(parts, request.getSummaries(), tail) : null;
+        this.summaries = request.hasSummaries() ? cursor(parts, request.getSummaries(), tail, share) : null;
         this.summarised = request.hasSummaries() && !request.getSummaries().getEveryChange();
         TailView view = summarised ? tail.thinned() : tail.all();
         this.ring = view.ring();
@@ -135,11 +135,11 @@ public final class Subscription {
                 : null;
     }
 
-    private static SummaryCursor cursor(Parts parts, SummaryOptions options, ChannelTail tail) {
+    private static SummaryCursor cursor(Parts parts, SummaryOptions options, ChannelTail tail, long share) {
         return new SummaryCursor(
                 tail.summariser(parts.folded, parts.time),
                 options,
-                options.getCountViewers() ? parts.viewers.enter(tail.located(), tail::wakeWithSummary) : null);
+                options.getCountViewers() ? parts.viewers.enter(tail.located(), share, tail::wakeWithSummary) : null);
     }
 
     /** Chosen by the client. */
@@ -252,10 +252,7 @@ public final class Subscription {
         SharedSummary viewers = caughtUp ? summaries.takeViewers() : null;
         SharedSummary summary = viewers != null && outlet.maySeeViewers(this)
                 ? viewers
-                : summaries.take(
-                        epoch,
-                        next - 1,
-                        gate == null ? Long.MAX_VALUE : gate.pass().through());
+                : summaries.take(epoch, next - 1, allowedThrough());
         if (summary != null) {
             send(admission == null ? summary : summary.from(admission.firstSerial()));
         }
@@ -273,12 +270,17 @@ public final class Subscription {
         if (summaries == null) {
             return false;
         }
-        long last = Math.max(caughtUpAt, ring.lastSerial());
-        boolean skips = summaries.skips(last + 1 - next);
+        // A user who was removed must not learn how far the room has got since.
+        long last = Math.min(Math.max(caughtUpAt, ring.lastSerial()), allowedThrough());
+        boolean skips = last >= next && summaries.skips(last + 1 - next);
         if (skips) {
             skip(next, last, GapCause.GAP_CAUSE_SKIPPED);
         }
         return skips;
+    }
+
+    private long allowedThrough() {
+        return gate == null ? Long.MAX_VALUE : gate.pass().through();
     }
 
     private long joinRing() {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,9 @@ final class SharedReads<K, A, R> {
 
     /** The longest wait for a read to start behind one that hangs, and the usual one in a crowd. */
     static final long GATHER_MILLIS = 100;
+
+    /** The longest wait behind another user's read, which may be queued behind that user's backlog. */
+    static final long BEHIND_OTHER_MILLIS = 2;
 
     /** Bounds the size of a request, and the time for which it occupies a reader. */
     static final int CALLERS_MAX = 256;
@@ -92,7 +96,7 @@ final class SharedReads<K, A, R> {
             if (idle || group.calls.size() == CALLERS_MAX) {
                 next = group.seal();
             } else {
-                group.startLater();
+                group.awaitStart(requester.share());
             }
         }
         if (next != null) {
@@ -124,8 +128,24 @@ final class SharedReads<K, A, R> {
         private Loop.@Nullable Timer timer;
         private volatile boolean followsCrowd;
 
+        /** The only user of the read before this one, until somebody else waits for it. */
+        private OptionalLong behindUser = OptionalLong.empty();
+
         Group(K key) {
             this.key = key;
+        }
+
+        /** Call it under the monitor. */
+        void awaitStart(long share) {
+            if (!followsCrowd && behindUser.orElse(share) != share) {
+                behindUser = OptionalLong.empty();
+                if (timer != null) {
+                    timer.cancel();
+                }
+                timer = loops.here(key.hashCode()).schedule(BEHIND_OTHER_MILLIS, this::start);
+            } else {
+                startLater();
+            }
         }
 
         void startLater() {
@@ -151,9 +171,15 @@ final class SharedReads<K, A, R> {
                 if (timer != null) {
                     timer.cancel();
                 }
-                return gathering.remove(key, this) && !calls.isEmpty()
-                        ? gathering.computeIfAbsent(key, Group::new)
-                        : null;
+                if (!gathering.remove(key, this) || calls.isEmpty()) {
+                    return null;
+                }
+                Group next = gathering.computeIfAbsent(key, Group::new);
+                long first = calls.get(0).requester.share();
+                if (calls.stream().allMatch(call -> call.requester.share() == first)) {
+                    next.behindUser = OptionalLong.of(first);
+                }
+                return next;
             }
         }
 

@@ -9,29 +9,29 @@ import org.jspecify.annotations.Nullable;
 public final class SummaryCursor {
     private final Summariser summariser;
     private final SummaryOptions options;
-    private final ViewerCounts.@Nullable Room room;
+    private final ViewerCounts.@Nullable Viewer viewer;
     private long taken = Summariser.NO_ROUND;
     private @Nullable SharedSummary viewersTaken;
 
     /**
      * @param options with the user filled in and checked
-     * @param room in which the subscription is counted until {@link #close}
+     * @param viewer counts the subscription until {@link #close}
      */
-    public SummaryCursor(Summariser summariser, SummaryOptions options, ViewerCounts.@Nullable Room room) {
+    public SummaryCursor(Summariser summariser, SummaryOptions options, ViewerCounts.@Nullable Viewer viewer) {
         this.summariser = summariser;
         this.options = options;
-        this.room = room;
+        this.viewer = viewer;
     }
 
     public void close() {
-        if (room != null) {
-            room.leave();
+        if (viewer != null) {
+            viewer.leave();
         }
     }
 
     /** The count of viewers, if it has changed since the last call. */
     public @Nullable SharedSummary takeViewers() {
-        SharedSummary latest = room == null ? null : room.everywhere();
+        SharedSummary latest = viewer == null ? null : viewer.everywhere();
         if (latest == viewersTaken) {
             return null;
         }

@@ -2,13 +2,16 @@ package dev.skein.server.messaging.summary;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.Summary;
 import dev.skein.proto.node.v1.CountViewersRequest;
 import dev.skein.proto.node.v1.CountViewersResponse;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.server.access.Caller;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.ShardMap.Located;
@@ -37,6 +40,9 @@ public final class ViewerCounts {
     /** Keeps a report below 1 MB. Further channels of the shard get no count. */
     private static final int CHANNELS_OF_SHARD_MAX = 65_536;
 
+    /** Counted subscriptions of one user on a node, so that they leave that report to others. More get no count. */
+    private static final int USER_VIEWERS_MAX = 4_096;
+
     private final PeerCalls peers;
     private final ViewerTotals totals;
     private final Loop loop;
@@ -45,6 +51,7 @@ public final class ViewerCounts {
     /** A shard stays until it has been reported as empty. */
     private final Map<ShardId, Map<Located, Room>> shards = new HashMap<>();
 
+    private final Multiset<Long> shares = HashMultiset.create();
     private boolean scheduled;
 
     /** @param totals this node's own, for the shards that it leads */
@@ -54,8 +61,34 @@ public final class ViewerCounts {
         this.loop = loop;
     }
 
+    /** One counted subscription. */
+    public final class Viewer {
+        private final Room room;
+        private final long share;
+
+        private Viewer(Room room, long share) {
+            this.room = room;
+            this.share = share;
+        }
+
+        /** The same object until the count changes; null before the first count. */
+        @Nullable
+        SharedSummary everywhere() {
+            return room.everywhere;
+        }
+
+        void leave() {
+            synchronized (ViewerCounts.this) {
+                shares.remove(share);
+                if (--room.here == 0) {
+                    shards.getOrDefault(room.channel.shard(), new HashMap<>()).remove(room.channel);
+                }
+            }
+        }
+    }
+
     /** The viewers of one channel. */
-    public final class Room {
+    private static final class Room {
         private final Located channel;
         private final long hash;
         private Runnable changed = () -> {};
@@ -66,20 +99,6 @@ public final class ViewerCounts {
         private Room(Located channel) {
             this.channel = channel;
             hash = Hashing.sha256().hashString(channel.name().full(), UTF_8).asLong();
-        }
-
-        /** The same object until the count changes; null before the first count. */
-        @Nullable
-        SharedSummary everywhere() {
-            return everywhere;
-        }
-
-        void leave() {
-            synchronized (ViewerCounts.this) {
-                if (--here == 0) {
-                    shards.getOrDefault(channel.shard(), new HashMap<>()).remove(channel);
-                }
-            }
         }
 
         /** A partial count must not make the audience seem to shrink when a leader changes. */
@@ -101,8 +120,13 @@ public final class ViewerCounts {
      * Counts one more viewer, until it leaves.
      *
      * @param changed wakes the channel's subscriptions; it must not block
+     * @return null if the user has too many
      */
-    public synchronized Room enter(Located channel, Runnable changed) {
+    public synchronized @Nullable Viewer enter(Located channel, long share, Runnable changed) {
+        if (share != Caller.SERVICE_SHARE && shares.count(share) >= USER_VIEWERS_MAX) {
+            return null;
+        }
+        shares.add(share);
         Room room = shards.computeIfAbsent(channel.shard(), first -> new HashMap<>())
                 .computeIfAbsent(channel, Room::new);
         room.here++;
@@ -111,7 +135,7 @@ public final class ViewerCounts {
             scheduled = true;
             loop.execute(this::reportAll);
         }
-        return room;
+        return new Viewer(room, share);
     }
 
     private void reportAll() {

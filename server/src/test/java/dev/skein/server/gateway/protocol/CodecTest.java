@@ -93,6 +93,8 @@ class CodecTest {
                 "{\"id\":1,\"publish\":{\"channel\":5}}",
                 "{\"id\":1,\"publish\":{\"data\":{}}",
                 "{\"id\":1,\"connect\":{\"subs\":[]}}",
+                "{\"id\":1,\"publish\":{\"channel\":\"\\ud800\"}}",
+                "{\"id\":1,\"connect\":{\"subs\":{\"\\udc00\":{}}}}",
                 "{\"id\":1,\"connect\":{\"subs\":{\"a\":1}}}"
             })
     void whatIsNoFrameIsRefused(String frame) {

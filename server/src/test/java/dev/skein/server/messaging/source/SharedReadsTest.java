@@ -97,6 +97,20 @@ class SharedReadsTest {
     }
 
     @Test
+    void nobodyWaitsLongForAnotherUsersRead() {
+        var own = List.of(call(1), call(1));
+        loop.advance(SharedReads.BEHIND_OTHER_MILLIS);
+        assertEquals(1, reads.size());
+
+        CompletableFuture<String> other = call(2);
+        loop.advance(SharedReads.BEHIND_OTHER_MILLIS);
+        finish(1);
+
+        assertEquals("1 for 2", other.getNow(""));
+        assertFalse(own.get(0).isDone());
+    }
+
+    @Test
     void aFullGroupStartsAtOnce() {
         var calls = IntStream.range(0, SharedReads.CALLERS_MAX + 2)
                 .mapToObj(this::call)
