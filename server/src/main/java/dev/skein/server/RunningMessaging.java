@@ -103,7 +103,7 @@ final class RunningMessaging implements AutoCloseable {
                 grpc.patterns(),
                 new ChangeCalls(grpc, services.folded()),
                 new RoomCalls(grpc, services),
-                new PresenceCalls(services),
+                new PresenceCalls(grpc, services),
                 new ConsumerCalls(grpc, groups),
                 new DeletionCalls(services.deleter()),
                 new ServerApiCalls(gateway, services.loops()));

@@ -1,5 +1,6 @@
 package dev.skein.server.grpc;
 
+import com.google.protobuf.MessageLite;
 import dev.skein.proto.client.v1.ChannelMember;
 import dev.skein.proto.client.v1.CountMembersRequest;
 import dev.skein.proto.client.v1.CountMembersResponse;
@@ -14,10 +15,8 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.PartialRead;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.presence.PresenceDesk;
-import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loops;
-import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -73,14 +72,18 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
 
     private final PresenceDesk desk;
     private final Loops loops;
-    private final ReadGuard guard;
+    private final UnaryCalls unary;
+    private final PresenceShares shares;
     private final Owners owners = new Owners();
     private final AtomicInteger opened = new AtomicInteger();
 
-    public PresenceCalls(MessagingServices messaging) {
+    public PresenceCalls(MessagingCalls calls, MessagingServices messaging) {
         this.desk = messaging.presence();
         this.loops = messaging.loops();
-        this.guard = new ReadGuard(loops, messaging.publishing().metrics());
+        this.shares = new PresenceShares(
+                messaging.parts().sessionLimits().sessionsMax(),
+                Runtime.getRuntime().maxMemory());
+        this.unary = calls.unary();
     }
 
     @Override
@@ -88,8 +91,10 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
         ServerCallStreamObserver<PresenceNews> out = (ServerCallStreamObserver<PresenceNews>) observer;
         out.disableAutoRequest();
         Caller caller = Caller.ofCall();
-        PresenceStream stream = new PresenceStream(desk, owners, loops.here(opened.incrementAndGet()), out, caller);
+        PresenceStream stream =
+                new PresenceStream(desk, owners, shares, loops.here(opened.incrementAndGet()), out, caller);
         out.setOnCancelHandler(stream::gone);
+        out.setOnCloseHandler(stream::gone);
         stream.begin();
         return stream;
     }
@@ -119,16 +124,9 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
                         .build()));
     }
 
-    private <T> void ask(String channel, StreamObserver<T> out, Supplier<CompletableFuture<T>> question) {
-        guard.read(new PartialRead<>(List.of(channel)), true, caller -> caller.mayAsk(channel), question)
-                .whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        out.onNext(value);
-                        out.onCompleted();
-                    } else {
-                        out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
-                    }
-                });
+    private <T extends MessageLite> void ask(
+            String channel, StreamObserver<T> out, Supplier<CompletableFuture<T>> question) {
+        unary.read(out, new PartialRead<>(List.of(channel)), true, caller -> caller.mayAsk(channel), question);
     }
 
     static ChannelMember written(Member member) {

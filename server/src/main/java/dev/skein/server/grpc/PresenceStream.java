@@ -17,8 +17,10 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.PresenceEvent;
+import dev.skein.replication.shard.presence.PresenceShape;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelHooks;
+import dev.skein.server.messaging.presence.JoinRates;
 import dev.skein.server.messaging.presence.MemberFeeds;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.presence.PresenceDesk.Place;
@@ -64,18 +66,20 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
     private final PresenceDesk desk;
     private final PresenceCalls.Owners owners;
+    private final PresenceShares shares;
+    private final long share;
     private final Loop loop;
     private final ServerCallStreamObserver<PresenceNews> out;
 
     /** Null: access isn't controlled. */
     private final @Nullable Caller caller;
 
-    private final Map<String, Place> entered = new HashMap<>();
+    private final Map<String, Entry> entered = new HashMap<>();
     private final Map<String, Watch> watched = new HashMap<>();
     /** Null unless the caller is a user. */
     private final ChannelHooks.@Nullable Client hooks;
 
-    /** No frame is read while the hook decides. */
+    /** No frame is read while the hook decides, or a join waits for its user's rate. */
     private boolean asking;
 
     private String client = "";
@@ -84,14 +88,23 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private int framesHeld;
     private boolean ended;
 
+    /** Events that were written while the transport was not ready. They count for the user. */
+    private int unreadKib;
+
+    private boolean counted;
+    private boolean transportClosed;
+
     PresenceStream(
             PresenceDesk desk,
             PresenceCalls.Owners owners,
+            PresenceShares shares,
             Loop loop,
             ServerCallStreamObserver<PresenceNews> out,
             @Nullable Caller caller) {
         this.desk = desk;
         this.owners = owners;
+        this.shares = shares;
+        this.share = Caller.shareOf(caller);
         this.loop = loop;
         this.out = out;
         this.caller = caller;
@@ -109,8 +122,14 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         out.setOnReadyHandler(() -> loop.execute(this::ready));
     }
 
-    private void ready() {
+    private void drained() {
         changesAhead = 0;
+        charge(-unreadKib);
+        unreadKib = 0;
+    }
+
+    private void ready() {
+        drained();
         if (!ended && framesHeld > 0) {
             out.request(framesHeld);
             framesHeld = 0;
@@ -118,7 +137,15 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     void begin() {
-        Error refused = caller == null ? null : caller.openStream();
+        Error refused = shares.open(share, Caller.connectionsMaxOf(caller));
+        if (refused == null && caller != null) {
+            refused = caller.openStream();
+            if (refused != null) {
+                shares.ended(share);
+                shares.release(share);
+            }
+        }
+        counted = refused == null;
         if (refused != null) {
             ended = true;
             out.onError(Errors.toStatus(refused));
@@ -165,13 +192,16 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         });
     }
 
-    /** The stream broke. */
+    /** The transport has closed the stream. Unless it had ended before, it broke. */
     void gone() {
         loop.execute(() -> {
             if (!ended) {
                 end();
                 loop.schedule(GRACE_MILLIS, this::leaveAll);
             }
+            transportClosed = true;
+            drained();
+            releaseIfEmpty();
         });
     }
 
@@ -250,35 +280,56 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void decided(long requestId, Runnable outcome) {
+        asking = false;
         try {
             outcome.run();
         } catch (ReplicationException refused) {
             answer(requestId, refused.error());
         }
-        asking = false;
-        readNext();
+        if (!asking) {
+            readNext();
+        }
     }
 
     private void join(long requestId, Place place, EnterChannel request) {
+        if (ended) {
+            return;
+        }
+        int kib = PresenceShares.kib(request.getData().size());
+        if (!desk.joins().take(share, kib)) {
+            asking = true;
+            loop.schedule(JoinRates.RETRY_MILLIS, () -> decided(requestId, () -> join(requestId, place, request)));
+            return;
+        }
         PresenceEnter enter = PresenceEnter.newBuilder()
                 .setChannel(place.channel())
                 .setClient(client)
                 .setUser(caller == null ? "" : caller.user())
                 .setChannelInfo(request.getData())
                 .build();
-        owners.take(place.channel(), client, this, () -> desk.enter(place.shard(), enter)
-                .ifPresent(malformed -> {
-                    throw new ReplicationException(malformed);
-                }));
-        entered.put(place.channel(), place);
+        PresenceShape.malformed(enter).ifPresent(malformed -> {
+            throw new ReplicationException(malformed);
+        });
+        Entry before = entered.get(place.channel());
+        charge(kib - (before == null ? 0 : before.kib));
+        owners.take(place.channel(), client, this, () -> desk.enter(place.shard(), enter));
+        entered.put(place.channel(), new Entry(place, kib));
         answerWhenTold(requestId, place);
+    }
+
+    private void charge(int kib) {
+        Error refusal = shares.add(share, kib);
+        if (refusal != null) {
+            throw new ReplicationException(refusal);
+        }
     }
 
     private void leave(long requestId, String written) {
         Place place = desk.require(written);
         checkHeard();
-        if (entered.remove(place.channel()) != null) {
-            leave(place);
+        Entry entry = entered.remove(place.channel());
+        if (entry != null) {
+            leave(entry);
         }
         answerWhenTold(requestId, place);
     }
@@ -296,6 +347,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private void watch(long requestId, Place place) {
         Watch watch = watched.get(place.channel());
         if (watch == null) {
+            charge(PresenceShares.kib(0));
             watch = new Watch(place);
             watched.put(place.channel(), watch);
         }
@@ -359,7 +411,15 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void tell(String channel, List<PresenceEvent> events) {
-        changesAhead = out.isReady() ? 0 : changesAhead + events.size();
+        if (ended) {
+            return;
+        }
+        boolean ready = out.isReady();
+        if (ready) {
+            drained();
+        } else {
+            changesAhead += events.size();
+        }
         if (changesAhead > CHANGES_AHEAD_MAX) {
             fail(Errors.of(
                     Reason.REASON_SLOW_CONSUMER,
@@ -375,7 +435,15 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                     .setKind(kind(event.kind()))
                     .setMember(PresenceCalls.written(event.member())));
         }
-        send(PresenceNews.newBuilder().setChanges(changes));
+        MemberChanges news = changes.build();
+        int kib = ready ? 0 : PresenceShares.kib(news.getSerializedSize());
+        Error refusal = ready ? null : shares.add(share, kib);
+        if (refusal == null) {
+            unreadKib += kib;
+            send(PresenceNews.newBuilder().setChanges(news));
+        } else {
+            fail(Errors.of(Reason.REASON_SLOW_CONSUMER, "the client does not read its events; " + refusal.getText()));
+        }
     }
 
     private static MemberChangeKind kind(PresenceEvent.Kind kind) {
@@ -416,7 +484,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         return credential != null
                 ? credential
                 : Stream.concat(
-                                entered.values().stream(),
+                                entered.values().stream().map(Entry::place),
                                 watched.values().stream().map(watch -> watch.place))
                         .filter(desk::isDeleted)
                         .findFirst()
@@ -443,6 +511,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
     private void end() {
         ended = true;
+        shares.ended(share);
         if (caller != null) {
             caller.closeStream();
         }
@@ -451,7 +520,8 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         }
         watched.values().forEach(Watch::end);
         watched.clear();
-        entered.values()
+        entered.values().stream()
+                .map(Entry::place)
                 .forEach(
                         place -> owners.ifOwner(place.channel(), client, this, () -> desk.disconnected(place, client)));
     }
@@ -459,11 +529,23 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private void leaveAll() {
         entered.values().forEach(this::leave);
         entered.clear();
+        releaseIfEmpty();
     }
 
-    private void leave(Place place) {
-        owners.leave(place.channel(), client, this, () -> desk.leave(place, client));
+    private void releaseIfEmpty() {
+        if (counted && transportClosed && entered.isEmpty()) {
+            counted = false;
+            shares.release(share);
+        }
     }
+
+    private void leave(Entry entry) {
+        charge(-entry.kib);
+        owners.leave(entry.place.channel(), client, this, () -> desk.leave(entry.place, client));
+    }
+
+    /** A member counts for its user until it leaves, also after its stream has broken. */
+    private record Entry(Place place, int kib) {}
 
     /** The client hears of a channel's members. Whoever asks for it is answered when nothing will be missed any more. */
     private final class Watch implements MemberFeeds.Listener {
@@ -511,6 +593,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
         void end() {
             feed.run();
+            charge(-PresenceShares.kib(0));
             answerAll();
         }
 

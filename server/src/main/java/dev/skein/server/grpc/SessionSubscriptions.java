@@ -1,6 +1,7 @@
 package dev.skein.server.grpc;
 
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.CaughtUp;
 import dev.skein.proto.client.v1.Demand;
@@ -140,6 +141,12 @@ final class SessionSubscriptions implements Outlet {
             String expected = "at most " + max + " in a session";
             return Errors.of(
                     Reason.REASON_TOO_MANY_SUBSCRIPTIONS, Checks.text("subscriptions", ids().size() + 1, expected));
+        }
+        int same = ofUser == null ? 0 : ofUser.count(subscribe.getChannel());
+        if (same >= Limits.USER_CHANNEL_SUBSCRIPTIONS_MAX) {
+            return Errors.of(
+                    Reason.REASON_TOO_MANY_SUBSCRIPTIONS,
+                    Checks.text("subscriptions to this channel", same + 1, "at most " + same + " in a user's session"));
         }
         if (!starts.take(parts.time().nanoTime())) {
             return Errors.of(

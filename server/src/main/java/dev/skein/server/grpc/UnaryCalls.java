@@ -1,5 +1,6 @@
 package dev.skein.server.grpc;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import dev.skein.core.ByteBudget;
@@ -26,6 +27,7 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.PartialRead;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
@@ -71,6 +73,11 @@ final class UnaryCalls {
     private final ByteBudget unread =
             new ByteBudget(Math.max(UNREAD_BYTES_MIN, Runtime.getRuntime().maxMemory() / UNREAD_HEAP_SHARE));
 
+    private final FairShares unreadShares =
+            new FairShares("KiB of unread responses", kib(unread.max()), () -> kib(unread.max() - unread.taken()));
+    private final FairShares publishShares =
+            new FairShares("unanswered publishes", PUBLISHES_MAX, () -> PUBLISHES_MAX - publishes.get());
+
     UnaryCalls(ShardMap shards, Publisher.Parts publishing, ChannelReads reads, Loops loops) {
         this.shards = shards;
         this.publishing = publishing;
@@ -105,8 +112,15 @@ final class UnaryCalls {
             Loop loop,
             @Nullable UserPublisher ofUser,
             StreamObserver<PublishResponse> out) {
+        long share = permit.writer().share();
+        Error refusal = publishShares.take(share);
+        if (refusal != null) {
+            out.onError(Errors.toStatus(refusal));
+            return;
+        }
         if (publishes.incrementAndGet() > PUBLISHES_MAX) {
             publishes.decrementAndGet();
+            publishShares.release(share);
             String text = Checks.text("unanswered publishes", PUBLISHES_MAX + 1, "at most " + PUBLISHES_MAX);
             out.onError(Errors.toStatus(Errors.of(Reason.REASON_OVERLOADED, text)));
             return;
@@ -114,6 +128,7 @@ final class UnaryCalls {
 
         Consumer<PublishOutcome> reply = outcome -> {
             publishes.decrementAndGet();
+            publishShares.release(share);
             respond(outcome, out);
         };
         loop.execute(() -> {
@@ -202,6 +217,7 @@ final class UnaryCalls {
     /** An answer that may be large: it takes room until the caller has it. */
     private final class Page<T extends MessageLite> implements StreamObserver<T> {
         private final ServerCallStreamObserver<T> caller;
+        private final long share = Caller.shareOf(Caller.ofCall());
         private final AtomicLong taken = new AtomicLong();
 
         /** To be made inside the gRPC handler: its callbacks can't be set later. */
@@ -214,7 +230,12 @@ final class UnaryCalls {
         @Override
         public void onNext(T page) {
             long bytes = page.getSerializedSize();
+            Error refusal = unreadShares.take(share, kib(bytes));
+            if (refusal != null) {
+                throw new ReplicationException(refusal);
+            }
             if (!unread.take(bytes)) {
+                unreadShares.release(share, kib(bytes));
                 String text = Checks.text("bytes of unread history", unread.taken() + bytes, "at most " + unread.max());
                 throw new ReplicationException(Errors.of(Reason.REASON_OVERLOADED, text));
             }
@@ -226,7 +247,9 @@ final class UnaryCalls {
         }
 
         private void release() {
-            unread.giveBack(taken.getAndSet(0));
+            long bytes = taken.getAndSet(0);
+            unread.giveBack(bytes);
+            unreadShares.release(share, kib(bytes));
         }
 
         @Override
@@ -238,6 +261,10 @@ final class UnaryCalls {
         public void onCompleted() {
             caller.onCompleted();
         }
+    }
+
+    private static int kib(long bytes) {
+        return Ints.saturatedCast((bytes + 1_023) >> 10);
     }
 
     /** Whether the call's credential fails the check; if so, the call has been answered. */

@@ -2,6 +2,8 @@ package dev.skein.server.grpc;
 
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_SUBSCRIBE;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.skein.core.ChannelName;
 import dev.skein.proto.client.v1.Demand;
 import dev.skein.proto.client.v1.Subscribe;
@@ -28,6 +30,7 @@ final class UserSubscriptions {
     private final Consumer<Subscribe> open;
     private final BiConsumer<Integer, ChannelHooks.Denial> deny;
     private final Map<Integer, Tracked> tracked = new HashMap<>();
+    private final Multiset<String> channels = HashMultiset.create(1);
 
     private static final class Tracked {
         final Subscribe.Builder request;
@@ -56,10 +59,16 @@ final class UserSubscriptions {
         return tracked.keySet();
     }
 
+    /** Those to a channel, as the client has written it. */
+    int count(String channel) {
+        return channels.count(channel);
+    }
+
     /** Takes a request that the user's rights allow. */
     void add(Subscribe request) {
         Tracked subscription = new Tracked(request);
         tracked.put(request.getSubscriptionId(), subscription);
+        channels.add(request.getChannel());
         if (rights.needsHook(PERMISSION_SUBSCRIBE, request.getChannel())) {
             ask(subscription);
         } else {
@@ -88,6 +97,7 @@ final class UserSubscriptions {
     void remove(int id) {
         Tracked subscription = tracked.remove(id);
         if (subscription != null) {
+            channels.remove(subscription.request.getChannel());
             subscription.cancelHook.run();
             if (subscription.unregister != null) {
                 subscription.unregister.run();

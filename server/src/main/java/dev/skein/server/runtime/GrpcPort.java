@@ -1,5 +1,6 @@
 package dev.skein.server.runtime;
 
+import com.google.common.util.concurrent.RateLimiter;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.gossip.v1.GossipGrpc;
@@ -8,6 +9,7 @@ import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.runtime.loop.ReadTurns;
+import dev.skein.server.runtime.rpc.MalformedRequests;
 import dev.skein.server.runtime.startup.PortInUse;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -50,13 +52,26 @@ public final class GrpcPort implements AutoCloseable {
 
     private static final Logger TRANSPORT_LOG = Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
 
+    /** These log a stack trace for each call that fails unexpectedly, and a client can repeat such a call. */
+    private static final List<Logger> CALL_LOGS = List.of(
+            Logger.getLogger("io.grpc.internal.SerializingExecutor"),
+            Logger.getLogger("io.grpc.internal.SerializeReentrantCallsDirectExecutor"),
+            Logger.getLogger("io.grpc.internal.ServerCallImpl"),
+            Logger.getLogger("io.grpc.internal.ServerImpl"));
+
+    private static final double LOG_RECORDS_PER_SECOND = 0.1;
+
     static {
         // It logs a stack trace at INFO for every client that speaks the wrong protocol, such as TLS to plaintext.
         TRANSPORT_LOG.setLevel(Level.WARNING);
         // What a client does to its own stream, a frame over the limit or leaving before it has taken everything, is no
         // trouble of the node; each would leave a stack trace in the log.
         STREAM_LOG.setLevel(Level.OFF);
-        CONNECTION_LOG.setFilter(entry -> !(entry.getThrown() instanceof Http2Exception.StreamException));
+        RateLimiter connections = RateLimiter.create(LOG_RECORDS_PER_SECOND);
+        CONNECTION_LOG.setFilter(
+                entry -> !(entry.getThrown() instanceof Http2Exception.StreamException) && connections.tryAcquire());
+        RateLimiter calls = RateLimiter.create(LOG_RECORDS_PER_SECOND);
+        CALL_LOGS.forEach(log -> log.setFilter(entry -> calls.tryAcquire()));
     }
 
     private final Server server;
@@ -91,7 +106,7 @@ public final class GrpcPort implements AutoCloseable {
         return open(
                 option,
                 address,
-                services,
+                services.stream().map(MalformedRequests::refusedBy).toList(),
                 loops,
                 loops.io(),
                 protection.andThen(fairness).andThen(new ConnectionBytes()::install));

@@ -65,7 +65,6 @@ public record EdgeParts(
         RoomLists roomLists,
         Turns<Long> readTurns,
         Map<Loop, TimeSlices> slices,
-        JoinRates joins,
         ChannelDeleter deleter,
         Audit audit,
         PresenceDesk presence,
@@ -100,7 +99,6 @@ public record EdgeParts(
                 Maps.toMap(
                         messaging.loops().all(),
                         loop -> new TimeSlices(loop, messaging.parts().time(), Caller.SERVICE_SHARE)),
-                new JoinRates(messaging.parts().time()),
                 messaging.deleter(),
                 audit,
                 messaging.presence(),

@@ -128,12 +128,6 @@ public final class EdgeLimits {
     /** Joins and leaves that wait for their session's time slice: more than its backlog could hold. Reached: 3008. */
     public static final int PRESENCE_EVENTS_WAITING_MAX = 32_768;
 
-    /** Channels whose presence one user enters on a node after a pause. Reached: the rate below applies. */
-    public static final int JOINS_AT_ONCE_MAX = 5_000;
-
-    /** The same over time. Reached: the subscription begins, and the user becomes a member later. */
-    public static final int JOINS_PER_SECOND_MAX = 500;
-
     /** Requests in one batch of the server API. More: HTTP 400. */
     public static final int BATCH_MAX = 100;
 

@@ -21,6 +21,7 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.MemberPushes;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.messaging.presence.JoinRates;
 import dev.skein.server.messaging.presence.MemberFeeds;
 import dev.skein.server.messaging.presence.PresenceDesk.Place;
 import dev.skein.server.runtime.loop.Loop;
@@ -50,8 +51,6 @@ final class EdgePresence {
 
     /** Joins and leaves sent in one step of a time slice, about. */
     private static final int EVENTS_PER_STEP = 512;
-
-    private static final long JOIN_RETRY_MILLIS = 250;
 
     private final EdgeParts parts;
     private final Loop loop;
@@ -112,7 +111,7 @@ final class EdgePresence {
         }
         if (being.member && entered.contains(place.channel())) {
             // It is present under the channel's other name. Beyond the rate, that name's info stays.
-            if (parts.joins().take(share())) {
+            if (parts.presence().joins().take(share())) {
                 enter(channel, place);
             } else {
                 entered.add(place.channel());
@@ -125,14 +124,14 @@ final class EdgePresence {
 
     private void enterWaiting() {
         Iterator<String> next = entering.iterator();
-        while (next.hasNext() && parts.joins().take(share())) {
+        while (next.hasNext() && parts.presence().joins().take(share())) {
             String channel = next.next();
             next.remove();
             enter(channel, Objects.requireNonNull(channels.get(channel)).place);
         }
         if (!entering.isEmpty() && !retriesEntering) {
             retriesEntering = true;
-            loop.schedule(JOIN_RETRY_MILLIS, () -> {
+            loop.schedule(JoinRates.RETRY_MILLIS, () -> {
                 retriesEntering = false;
                 enterWaiting();
             });

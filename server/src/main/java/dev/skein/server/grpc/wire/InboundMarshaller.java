@@ -12,9 +12,9 @@ import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +37,13 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
 
     @Override
     public Inbound parse(InputStream stream) {
+        byte[] bytes;
         try {
-            return parse(bytes(stream));
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
+            bytes = bytes(stream);
+        } catch (IOException | StatusRuntimeException undecompressed) {
+            return new Malformed(String.valueOf(undecompressed.getMessage()));
         }
+        return parse(bytes);
     }
 
     static Inbound parse(byte[] bytes) {

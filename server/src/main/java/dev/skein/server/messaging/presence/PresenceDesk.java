@@ -47,6 +47,7 @@ public final class PresenceDesk implements AutoCloseable {
     private final ShardMap shards;
     private final ChannelReads reads;
     private final MemberFeeds feeds;
+    private final JoinRates joins;
     private final Loops loops;
     private final TimeSource time;
     private final long life = UUID.randomUUID().getMostSignificantBits();
@@ -64,6 +65,7 @@ public final class PresenceDesk implements AutoCloseable {
         this.proposals = proposals;
         this.reads = reads;
         this.feeds = new MemberFeeds(sources, loops, time);
+        this.joins = new JoinRates(time);
         this.shards = shards;
         this.loops = loops;
         this.time = time;
@@ -71,6 +73,11 @@ public final class PresenceDesk implements AutoCloseable {
 
     /** A channel with presence, by its full name, and the epoch that its namespace was created with. */
     public record Place(ShardId shard, String channel, Presence options, long namespaceEpoch) {}
+
+    /** Both front ends count a user's joins here. */
+    public JoinRates joins() {
+        return joins;
+    }
 
     /** Whether the place's namespace has been deleted. */
     public boolean isDeleted(Place place) {

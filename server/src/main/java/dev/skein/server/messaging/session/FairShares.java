@@ -33,24 +33,33 @@ public final class FairShares {
 
     /** Counts one more for a {@link Caller#share}. Returns null, or why not. */
     public @Nullable Error take(long share) {
-        if (share == Caller.SERVICE_SHARE) {
+        return take(share, 1);
+    }
+
+    /** The same for all of an amount, or nothing. */
+    public @Nullable Error take(long share, int amount) {
+        if (share == Caller.SERVICE_SHARE || amount == 0) {
             return null;
         }
-        int count = held.merge(share, 1, Integer::sum);
+        int count = held.merge(share, amount, Integer::sum);
         long max = Math.max(KEPT_MIN, HELD_PER_FREE * free.getAsInt());
         if (count <= max) {
             return null;
         }
-        release(share);
+        release(share, amount);
         return refusal(count, max);
     }
 
-    int held(long share) {
+    public int held(long share) {
         return held.getOrDefault(share, 0);
     }
 
     public void release(long share) {
-        held.computeIfPresent(share, (same, count) -> count == 1 ? null : count - 1);
+        release(share, 1);
+    }
+
+    public void release(long share, int amount) {
+        held.computeIfPresent(share, (same, count) -> count == amount ? null : count - amount);
     }
 
     /** Why a user must give some back, since others have arrived. Null if they need not. */

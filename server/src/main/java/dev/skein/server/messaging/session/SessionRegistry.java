@@ -124,17 +124,21 @@ public final class SessionRegistry {
             session.evict(withEndpoints(refusal, elsewhere));
         } else if (sessionShares.held(share) - lingering.count(share) > connectionsMax) {
             sessionShares.release(share);
-            String text = Checks.text("connections of this user", connectionsMax + 1, "at most " + connectionsMax);
-            refusal =
-                    Errors.of(Reason.REASON_QUOTA_EXCEEDED, text + "; retry in " + CONNECTION_RETRY.toSeconds() + " s")
-                            .toBuilder()
-                            .setRetryAfterMs((int) CONNECTION_RETRY.toMillis())
-                            .build();
+            refusal = tooManyOfUser("connections", connectionsMax);
             session.evict(refusal);
         } else if (share != Caller.SERVICE_SHARE) {
             charged.put(session, share);
         }
         return refusal == null;
+    }
+
+    /** The refusal of one more than {@link Caller#connectionsMaxOf}. */
+    public static Error tooManyOfUser(String name, int max) {
+        String text = Checks.text(name + " of this user", max + 1, "at most " + max);
+        return Errors.of(Reason.REASON_QUOTA_EXCEEDED, text + "; retry in " + CONNECTION_RETRY.toSeconds() + " s")
+                .toBuilder()
+                .setRetryAfterMs((int) CONNECTION_RETRY.toMillis())
+                .build();
     }
 
     /** A session outlives its connection. It stays in its user's share of the node, but is no connection any more. */

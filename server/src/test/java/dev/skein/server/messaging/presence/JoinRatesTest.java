@@ -1,28 +1,27 @@
-package dev.skein.server.gateway.channel;
+package dev.skein.server.messaging.presence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.skein.server.access.Caller;
-import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.loopback.ManualLoop;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JoinRatesTest {
 
-    private static final int TRIES = 3 * EdgeLimits.JOINS_AT_ONCE_MAX;
+    private static final int TRIES = 3 * JoinRates.JOINS_AT_ONCE_MAX;
 
     private final ManualLoop clock = new ManualLoop();
     private final JoinRates rates = new JoinRates(clock);
 
     @Test
     void eachUserHasABurstAndThenARate() {
-        assertEquals(EdgeLimits.JOINS_AT_ONCE_MAX, (double) taken(1), 1);
-        assertEquals(EdgeLimits.JOINS_AT_ONCE_MAX, (double) taken(3), 1);
+        assertEquals(JoinRates.JOINS_AT_ONCE_MAX, (double) taken(1), 1);
+        assertEquals(JoinRates.JOINS_AT_ONCE_MAX, (double) taken(3), 1);
 
         clock.pause(1_000);
 
-        assertEquals(EdgeLimits.JOINS_PER_SECOND_MAX, taken(1));
+        assertEquals(JoinRates.JOINS_PER_SECOND_MAX, taken(1));
     }
 
     @Test

@@ -1,23 +1,30 @@
-package dev.skein.server.gateway.channel;
+package dev.skein.server.messaging.presence;
 
-import com.google.common.base.Ticker;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.RateBucket;
-import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.runtime.Tickers;
 import java.time.Duration;
 
 /**
  * A token bucket for the presence that each user enters on this node. A join costs its shard's replicas more than its
- * subscribe costs the gateway, so time slices do not bound it. Thread-safe.
+ * request costs this node, so time slices do not bound it. Thread-safe.
  */
 public final class JoinRates {
 
-    private static final Duration BURST =
-            Duration.ofSeconds(EdgeLimits.JOINS_AT_ONCE_MAX / EdgeLimits.JOINS_PER_SECOND_MAX);
+    /** Joins of one user on a node after a pause. Reached: the rate below applies. */
+    public static final int JOINS_AT_ONCE_MAX = 5_000;
+
+    /** The same over time. Reached: the user becomes a member later. */
+    public static final int JOINS_PER_SECOND_MAX = 500;
+
+    /** How long a join that has to wait does so before it asks again. */
+    public static final long RETRY_MILLIS = 250;
+
+    private static final Duration BURST = Duration.ofSeconds(JOINS_AT_ONCE_MAX / JOINS_PER_SECOND_MAX);
 
     private final TimeSource time;
 
@@ -28,18 +35,17 @@ public final class JoinRates {
         this.time = time;
         this.users = CacheBuilder.newBuilder()
                 .expireAfterAccess(BURST)
-                .ticker(new Ticker() {
-                    @Override
-                    public long read() {
-                        return time.nanoTime();
-                    }
-                })
-                .build(CacheLoader.from(
-                        () -> new RateBucket(EdgeLimits.JOINS_PER_SECOND_MAX, BURST.toNanos(), time.nanoTime())));
+                .ticker(Tickers.of(time))
+                .build(CacheLoader.from(() -> new RateBucket(JOINS_PER_SECOND_MAX, BURST.toNanos(), time.nanoTime())));
     }
 
     /** Counts one join, unless it has to wait. */
     public boolean take(long share) {
+        return take(share, 1);
+    }
+
+    /** The same for a join that counts as several. */
+    public boolean take(long share, int joins) {
         if (share == Caller.SERVICE_SHARE) {
             return true;
         }
@@ -48,7 +54,7 @@ public final class JoinRates {
         if (bucket.waitNanos(now) > 0) {
             return false;
         }
-        bucket.charge(1, now);
+        bucket.charge(joins, now);
         return true;
     }
 }
