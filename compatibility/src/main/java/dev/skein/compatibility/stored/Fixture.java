@@ -74,6 +74,11 @@ record Fixture(Path directory) {
         return directory.resolve("group-backup");
     }
 
+    /** A backup with erased users, whose second increment holds only the changed channels, from format 8 on. */
+    Path deltaBackup() {
+        return directory.resolve("delta-backup");
+    }
+
     Path rootKey() {
         return directory.resolve("root.key");
     }

@@ -118,6 +118,7 @@ public final class FixtureWriter {
         FixtureCombinations combinations = new FixtureCombinations(fixture, cluster, client, groups);
         FixtureChanges changes = new FixtureChanges(cluster, client);
         FixtureRooms rooms = new FixtureRooms(cluster, client);
+        FixtureRestores restores = new FixtureRestores(fixture, cluster, client);
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
@@ -127,6 +128,7 @@ public final class FixtureWriter {
         leaveGapsInTheLog();
 
         removals.writeErased();
+        restores.writeToSnapshot();
         groups.writeToSnapshot();
         combinations.write(FixtureGroups.EARLY);
         changes.writeToSnapshot();
@@ -155,6 +157,7 @@ public final class FixtureWriter {
         combinations.write(FixtureGroups.LATE);
         changes.writeToLog();
         rooms.writeToLog();
+        restores.writeToLog();
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Deletion;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PatternGap;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
@@ -35,6 +37,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -107,6 +110,9 @@ class StoredDataIT {
             if (Files.isDirectory(fixture.groupBackup())) {
                 checkCombinations(fixture, cluster);
             }
+            if (Files.isDirectory(fixture.deltaBackup())) {
+                checkRestores(fixture, cluster);
+            }
         }
     }
 
@@ -171,6 +177,40 @@ class StoredDataIT {
                     .restore(fixture.groupBackup(), RestoreOptions.defaults())
                     .join();
             new FixtureGroups(cluster, client).awaitLag(group, List.of(1L, 0L, 0L));
+        }
+    }
+
+    /** Restored ids show only in a retry, and erased users only in a restore that undoes removals. */
+    private static void checkRestores(Fixture fixture, FixtureCluster cluster) throws IOException {
+        try (SkeinClient client = cluster.connect()) {
+            OutgoingMessage retry = OutgoingMessage.of("too quick").withMessageId(FixtureRestores.DELETED_ID);
+            for (String tag : List.of(FixtureGroups.EARLY, FixtureGroups.LATE)) {
+                String room = FixtureRestores.RESTORED + tag + FixtureRestores.ROOM;
+                assertEquals(1, client.publish(room, retry).join().serial(), tag);
+            }
+            RestoreOptions latest = RestoreOptions.defaults().withKeys(false);
+            Instant first = client.blocking()
+                    .history(HistoryQuery.oldestFirst(FixtureRestores.SOURCE + FixtureRestores.LAST_OF_FIRST_INCREMENT))
+                    .messages()
+                    .get(0)
+                    .time();
+            client.backups()
+                    .restore(fixture.deltaBackup(), latest.withNewName("latest"))
+                    .join();
+            client.backups()
+                    .restore(
+                            fixture.deltaBackup(),
+                            latest.withNewName("undone").withUntil(first).withUndoRemovals(true))
+                    .join();
+            FixtureCombinations.awaitMessages(client, "latest" + FixtureRestores.LAST_OF_FIRST_INCREMENT, 1);
+            FixtureCombinations.awaitMessages(client, "undone" + FixtureRestores.MIXED, 1);
+            assertEquals(
+                    "too quick",
+                    client.blocking()
+                            .history(HistoryQuery.oldestFirst("undone" + FixtureRestores.ROOM))
+                            .messages()
+                            .get(0)
+                            .text());
         }
     }
 
