@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.LetterLineage;
 import dev.skein.proto.replication.v1.LetterOrigin;
+import dev.skein.wire.LetterIds;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -25,7 +26,6 @@ public final class LetterFormat {
     public static final int ORIGINS_MAX = 8;
 
     private static final int ID_BYTES = 16;
-    private static final ByteString ID_PREFIX = ByteString.fromHex("dead1e77e207");
 
     private LetterFormat() {}
 
@@ -37,13 +37,11 @@ public final class LetterFormat {
 
     /** The producer id of the letter whose identity has this hash. */
     public static ByteString id(ByteString hash) {
-        return ID_PREFIX.concat(hash.substring(ID_PREFIX.size()));
+        return LetterIds.of(hash);
     }
 
     public static boolean isLetter(ByteString producer) {
-        return producer.size() == ID_BYTES
-                && producer.byteAt(0) == ID_PREFIX.byteAt(0)
-                && producer.startsWith(ID_PREFIX);
+        return LetterIds.isLetter(producer);
     }
 
     public static Header header(LetterLineage lineage) {

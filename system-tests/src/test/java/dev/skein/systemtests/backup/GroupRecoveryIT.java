@@ -21,12 +21,14 @@ import dev.skein.client.groups.Group;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
+import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Webhook;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.core.RestoreLimits;
 import dev.skein.systemtests.cluster.RunningCluster;
+import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +39,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -179,15 +182,7 @@ class GroupRecoveryIT {
         publish("shop:order.a", "bad");
         publish("shop:order.b", "other");
         Instant until = backUp("shop");
-        Worker worker = client.consume("billing", 1, delivery -> {
-            if (delivery.message().text().equals("bad")) {
-                delivery.reject(Duration.ZERO).join();
-            }
-        });
-        try (worker) {
-            eventually(() -> assertEquals("bad", Histories.texts(client, "shop:failed")));
-            eventually(() -> assertEquals(0, describe("billing").lag().messages()));
-        }
+        failBad("billing", "shop:failed");
         backUp("shop");
         deleteNamespace("shop");
 
@@ -196,6 +191,93 @@ class GroupRecoveryIT {
         assertEquals("", Histories.texts(client, "shop:failed"));
         assertEquals(List.of("bad"), drain("billing"));
         deleteNamespace("shop");
+    }
+
+    @Test
+    void aLateLetterIsFoundInAnotherNamespaceAndInAChannelThatTheGroupNoLongerHas() {
+        await(client.admin().createNamespace(NamespaceSpec.named("jobs").withShards(2)));
+        await(client.admin().createNamespace(NamespaceSpec.named("dlq").withShards(2)));
+        create(GroupSpec.of("elsewhere", "jobs:a").withDeadLetters("dlq:dead", 1));
+        create(GroupSpec.of("moved", "jobs:a").withDeadLetters("jobs:first", 1));
+        create(GroupSpec.of("purged", "jobs:a").withDeadLetters("jobs:purged", 1));
+        publish("jobs:a", "good");
+        publish("jobs:a", "bad");
+        Instant until = backUp("jobs");
+        await(client.groups().update("moved", GroupUpdate.none().withDeadLetterChannel("jobs:second")));
+        failBad("elsewhere", "dlq:dead");
+        failBad("moved", "jobs:second");
+        failBad("purged", "jobs:purged");
+        await(client.deletions().delete(Deletion.of("jobs:purged", 1)));
+        await(client.groups().update("moved", GroupUpdate.none().withDeadLetterChannel("jobs:third")));
+        backUp("jobs");
+        backUp("dlq");
+        deleteNamespace("jobs");
+
+        String notes = await(client.backups()
+                        .restore(
+                                backup,
+                                RestoreOptions.defaults().withNamespace("jobs").withUntil(until)))
+                .notes()
+                .toString();
+
+        assertEquals(List.of("bad"), drain("elsewhere"));
+        assertEquals(List.of("bad"), drain("moved"));
+        assertTrue(notes.contains("were removed from jobs:purged before an increment copied them"), notes);
+        deleteNamespace("jobs");
+        deleteNamespace("dlq");
+    }
+
+    @Test
+    void aMessageThatFailsWhileABackupRunsIsPendingAgain() {
+        // Four shards are copied at a time, so the last one begins after the first has ended.
+        int shards = 16;
+        await(client.admin().createNamespace(NamespaceSpec.named("race").withShards(shards)));
+        String letters = channelIn(0, shards);
+        String jobs = channelIn(shards - 1, shards);
+        create(GroupSpec.of("racing", jobs).withDeadLetters(letters, 1));
+        publish(letters, "marker");
+        publish(jobs, "good");
+        publish(jobs, "bad");
+        AtomicBoolean failed = new AtomicBoolean();
+
+        // The listener holds up all copies. Its first message is the marker.
+        await(client.backups()
+                .create(backup, BackupOptions.defaults().withNamespace("race").withProgress(progress -> {
+                    if (progress.messages() == 1 && !failed.getAndSet(true)) {
+                        failBad("racing", letters);
+                    }
+                })));
+        deleteNamespace("race");
+        await(client.backups().restore(backup, RestoreOptions.defaults()));
+
+        assertTrue(failed.get());
+        assertEquals("marker", Histories.texts(client, letters));
+        assertEquals(List.of("bad"), drain("racing"));
+        deleteNamespace("race");
+    }
+
+    @Test
+    void groupsThatChangedAroundTheRestoredTimeAreNamed() {
+        await(client.admin().createNamespace(NamespaceSpec.named("desk").withShards(1)));
+        create(GroupSpec.of("dropped", "desk:*"));
+        create(GroupSpec.of("halted", "desk:*"));
+        publish("desk:a", "one");
+        Instant until = backUp("desk");
+        await(client.groups().delete("dropped"));
+        await(client.groups().pause("halted"));
+        publish("desk:a", "two");
+        backUp("desk");
+        deleteNamespace("desk");
+
+        String notes = await(client.backups()
+                        .restore(
+                                backup,
+                                RestoreOptions.defaults().withUntil(until).withUndoRemovals(true)))
+                .notes()
+                .toString();
+
+        assertTrue(notes.contains("dropped was deleted between") && notes.contains("halted was paused between"), notes);
+        deleteNamespace("desk");
     }
 
     @Test
@@ -247,6 +329,27 @@ class GroupRecoveryIT {
         Instant done = Instant.now();
         eventually(() -> assertTrue(Instant.now().isAfter(done.plusMillis(1))));
         return done;
+    }
+
+    /** Acknowledges all other messages. */
+    private static void failBad(String group, String letters) {
+        Worker worker = client.consume(group, 1, delivery -> {
+            if (delivery.message().text().equals("bad")) {
+                delivery.reject(Duration.ZERO).join();
+            }
+        });
+        try (worker) {
+            eventually(() -> assertTrue(Histories.texts(client, letters).contains("bad")));
+            eventually(() -> assertEquals(0, describe(group).lag().messages()));
+        }
+    }
+
+    private static String channelIn(int shard, int shards) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "race:" + i)
+                .filter(channel -> ChannelHash.shardOf(channel, shards) == shard)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void consumeAllButStuck(String group, int left) {

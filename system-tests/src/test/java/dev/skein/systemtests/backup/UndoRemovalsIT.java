@@ -293,7 +293,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
 
         assertEquals("new", texts(client, "again-copy:a"));
         assertEquals(1, report.notes().size(), report::toString);
-        assertTrue(hasNote(report, "no removal is undone; the earlier namespace can be restored until"));
+        assertTrue(hasNote(report, "first one are not undone; the earlier namespace can be restored until"));
         assertEquals("old", texts(client, "again-old:a"));
     }
 

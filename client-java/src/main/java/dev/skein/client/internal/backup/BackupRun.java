@@ -85,7 +85,9 @@ final class BackupRun {
                 records.add(record.build());
             }
             cluster.getNamespacesList().forEach(each -> manifest.putExisting(name(each), each.getEpoch()));
-            BackupReport report = increment.commit(manifest, records).report();
+            BackupReport report = increment
+                    .commit(manifest, new UncopiedLetters(calls, options.allowStale()).addTo(records))
+                    .report();
             record(cluster, namespaces, cluster.getTimeMs());
             return report;
         }

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param groups its consumer groups at that time
  * @param deleted whether the cluster no longer had this namespace at the last increment
  * @param expiredMillis messages whose time to live had passed at this time are left out
+ * @param lastIncrement the newest increment that has one of its files, and thus the progress of its groups
  * @param notes what these files cannot restore
  */
 record RestorePlan(
@@ -40,6 +41,7 @@ record RestorePlan(
         List<Shard> shards,
         boolean deleted,
         long expiredMillis,
+        int lastIncrement,
         List<String> notes) {
 
     /**
@@ -87,7 +89,7 @@ record RestorePlan(
     }
 
     /** A namespace in one increment. */
-    private record Version(long timeMillis, NamespaceRecord record, List<ShardFile> files) {
+    private record Version(int increment, long timeMillis, NamespaceRecord record, List<ShardFile> files) {
 
         boolean isOfSameNamespace(Version other) {
             return record.getEpoch() == other.record.getEpoch();
@@ -119,14 +121,16 @@ record RestorePlan(
         Map<String, List<Version>> histories = new TreeMap<>();
         List<Manifest> manifests = new ArrayList<>();
         backup.forEachIncrement(increment -> {
-            manifests.add(increment.manifest());
+            Manifest manifest = increment.manifest();
+            manifests.add(manifest);
             for (NamespaceRecord record : increment.namespaces()) {
                 String name = record.getSpec().getName();
                 names.add(name);
                 if (wanted.isEmpty() || wanted.contains(name)) {
                     histories
                             .computeIfAbsent(name, key -> new ArrayList<>())
-                            .add(new Version(increment.manifest().getTimeMs(), record, increment.files(record)));
+                            .add(new Version(
+                                    manifest.getIncrement(), manifest.getTimeMs(), record, increment.files(record)));
                 }
             }
         });
@@ -194,6 +198,7 @@ record RestorePlan(
 
         List<Long> times = generation.stream().map(Version::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
+        int lastIncrement = 0;
         for (int shard = 0; shard < version.files.size(); shard++) {
             int number = shard;
             List<ShardFile> files = ShardFile.linked(
@@ -201,9 +206,17 @@ record RestorePlan(
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
             shards.add(options.undoRemovals() ? asOf(files, times, until, note) : latest(files, times, until, note));
+            Version holder = generation.get(files.indexOf(shards.get(shard).last()));
+            lastIncrement = Math.max(lastIncrement, holder.increment);
         }
         return new RestorePlan(
-                spec, version.record.getGroupsList(), shards, !exists(last, version.record), version.timeMillis, notes);
+                spec,
+                version.record.getGroupsList(),
+                shards,
+                !exists(last, version.record),
+                version.timeMillis,
+                lastIncrement,
+                notes);
     }
 
     /** Tells what the increments around the restored time hold that this version lacks. */
@@ -216,9 +229,18 @@ record RestorePlan(
             note.accept(name
                     + " was deleted and created again; the earlier namespace is restored only if removals are undone");
         } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {
-            note.accept(name + " was created again, and has no increment before the restored time, so no removal is"
-                    + " undone; the earlier namespace can be restored until "
+            note.accept(name + " was created again, and has no increment before the restored time, so removals before"
+                    + " its first one are not undone; the earlier namespace can be restored until "
                     + Instant.ofEpochMilli(version.record.getCreatedMs() - 1));
+        } else if (version.record.getCreatedMs() > until) {
+            note.accept(name + " was created, or last restored, after the restored time: at "
+                    + Instant.ofEpochMilli(version.record.getCreatedMs()));
+        } else if (options.until().isEmpty()) {
+            history.stream()
+                    .filter(each -> !each.isOfSameNamespace(version))
+                    .findFirst()
+                    .ifPresent(earlier -> note.accept(name + " was created again; to get the earlier namespace, undo"
+                            + " removals and restore until " + Instant.ofEpochMilli(earlier.endMillis())));
         }
         history.stream()
                 .filter(later -> later.timeMillis > version.timeMillis && later.isOfSameNamespace(version))
@@ -232,6 +254,10 @@ record RestorePlan(
                     + " undone too; to keep them, restore until " + Instant.ofEpochMilli(version.endMillis()));
         }
         firstAfter(history, version.timeMillis).ifPresent(next -> {
+            if (next.isOfSameNamespace(version)) {
+                RestoredGroups.changes(version.record.getGroupsList(), next.record.getGroupsList())
+                        .forEach(note);
+            }
             if (!next.isOfSameNamespace(version) && next.record.getCreatedMs() == 0) {
                 note.accept(name + " was created again, perhaps before the restored time; the earlier one is restored");
             }

@@ -197,29 +197,31 @@ final class RestoreRun {
             throw new SkeinException(
                     Reason.UNKNOWN_NAMESPACE, name + " was deleted during the restore", RetryAdvice.NEVER, Map.of());
         }
+        LateLetters letters = new LateLetters(point.backup(), plan, RestorePlan.untilMillis(point.options()));
         List<RestoredGroups.Progress> progress = plan.groups().stream()
-                .map(group -> importProgress(point, plan, group, created))
+                .map(group -> importProgress(plan, group, created, letters))
                 .toList();
+        notes.addAll(letters.notes());
+        List<String> restored = point.plans().stream().map(RestorePlan::name).toList();
         FinishRestoreResponse response = calls.finishRestore(name, request.getRestoreId(), groups);
         for (int i = 0; i < groups.size(); i++) {
             notes.add(RestoredGroups.note(groups.get(i), response, progress.get(i)));
-            notes.addAll(RestoredGroups.losses(plan.groups().get(i), shards, name));
+            notes.addAll(RestoredGroups.losses(plan.groups().get(i), shards, name, restored));
         }
     }
 
     private RestoredGroups.Progress importProgress(
-            RestorePoint point, RestorePlan plan, ConsumerGroup group, BeginRestoreResponse created) {
+            RestorePlan plan, ConsumerGroup group, BeginRestoreResponse created, LateLetters letters) {
         long generation = created.getGenerationsOrDefault(group.getSpec().getName(), 0);
         meter.add(0, 0, 0);
-        Map<String, Long> failedLater =
-                LateLetters.firstSerials(group.getSpec(), point.plans(), RestorePlan.untilMillis(point.options()));
+        Map<String, Long> failedLater = letters.firstSerials(group.getSpec());
         if (generation != 0 && RestoredGroups.isListed(group, plan.shards())) {
             return new ProgressImport(calls, created.getNamespace(), group, generation, failedLater).run(plan);
         }
         Shortfall failed = new Shortfall();
         failedLater.keySet().forEach(channel -> failed.add(channel, 1));
-        failed.note("consumer group " + group.getSpec().getName() + " may skip messages whose dead letters came after"
-                        + " the restored time; reset it to get them")
+        failed.note("consumer group " + group.getSpec().getName() + " may skip messages whose dead letters are not"
+                        + " restored; reset it to get them")
                 .forEach(notes::add);
         return RestoredGroups.Progress.BY_TIME;
     }

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.RestoreLimits;
 import dev.skein.core.text.Printable;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How a restore creates the consumer groups of a backup. {@link ProgressImport} restores their progress by channel.
@@ -81,8 +83,12 @@ final class RestoredGroups {
                 + (request.getSpec().hasWebhook() ? "; its webhook is paused, and needs its secret again" : "");
     }
 
-    /** What else a group's copy does not keep. */
-    static List<String> losses(ConsumerGroup group, List<ShardRecord> shards, String namespace) {
+    /**
+     * What else a group's copy does not keep.
+     *
+     * @param restored the namespaces of this restore, by their names in the backup
+     */
+    static List<String> losses(ConsumerGroup group, List<ShardRecord> shards, String namespace, List<String> restored) {
         List<String> notes = new ArrayList<>();
         long lost = shards.stream()
                 .flatMap(shard -> backlog(group, shard).stream())
@@ -93,7 +99,7 @@ final class RestoredGroups {
                     + " messages to retention; the restore gives its workers no gap for them");
         }
         String letters = group.getSpec().getDeadLetterChannel();
-        if (letters.isEmpty() || letters.startsWith(group.getNamespace() + ":")) {
+        if (letters.isEmpty() || restored.stream().anyMatch(name -> letters.startsWith(name + ":"))) {
             return notes;
         }
         if (namespace.equals(group.getNamespace())) {
@@ -104,6 +110,46 @@ final class RestoredGroups {
                     + ", so deleting from " + namespace + " does not remove them");
         }
         return notes;
+    }
+
+    /** Names the groups that differ in the increment after the one whose groups are restored. */
+    static List<String> changes(List<ConsumerGroup> restored, List<ConsumerGroup> next) {
+        List<String> notes = new ArrayList<>();
+        for (ConsumerGroup group : restored) {
+            next.stream()
+                    .filter(later -> later.getId() == group.getId())
+                    .findFirst()
+                    .map(later -> changes(group, later))
+                    .orElse(List.of("deleted"))
+                    .stream()
+                    .reduce((first, second) -> first + " and " + second)
+                    .ifPresent(
+                            how -> notes.add(
+                                    "consumer group " + group.getSpec().getName() + " was " + how
+                                            + " between the two increments around the restored time; it is restored as it was before"));
+        }
+        return notes;
+    }
+
+    private static List<String> changes(ConsumerGroup before, ConsumerGroup after) {
+        List<String> changes = new ArrayList<>();
+        if (!after.getSpec().equals(before.getSpec())) {
+            changes.add("updated");
+        }
+        if (after.getGeneration() != before.getGeneration()) {
+            changes.add("reset");
+        }
+        if (after.getPaused() != before.getPaused()) {
+            changes.add(after.getPaused() ? "paused" : "resumed");
+        }
+        return changes;
+    }
+
+    /** The full name of a group's dead-letter channel, if it has one. */
+    static Stream<String> letterChannel(ConsumerGroup group) {
+        return Stream.of(group.getSpec().getDeadLetterChannel())
+                .filter(channel -> !channel.isEmpty())
+                .map(channel -> ChannelName.parse(channel).full());
     }
 
     /** The last of a shard's files that knows the group. Later ones do not if the group was reset or deleted. */
