@@ -7,12 +7,14 @@ import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
+import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.server.audit.Audit;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,8 +62,7 @@ public final class ModerationAudit {
         ActorHour now = new ActorHour(actor, TimeUnit.NANOSECONDS.toHours(time.nanoTime()));
         if (counts.asMap().merge(now, 1L, Long::sum) > RECORDS_PER_HOUR_MAX) {
             return reply.andThen(outcome -> {
-                if (outcome instanceof PublishOutcome.Accepted accepted
-                        && !accepted.receipts().get(0).getDuplicate()) {
+                if (mayBeNew(outcome)) {
                     log.info(
                             "{} {} [{}] by {}: over the audit log's limit",
                             action.name(),
@@ -80,6 +81,14 @@ public final class ModerationAudit {
                 result.completeExceptionally(new ReplicationException(refused.error()));
             }
         });
+    }
+
+    private static boolean mayBeNew(PublishOutcome outcome) {
+        if (outcome instanceof PublishOutcome.Refused refused) {
+            return Errors.retryClass(refused.error().getReason()) == RetryClass.RETRY_CLASS_UNKNOWN_OUTCOME;
+        }
+        return outcome instanceof PublishOutcome.Accepted accepted
+                && !accepted.receipts().get(0).getDuplicate();
     }
 
     private static Audit.Action action(String actor, String channel, MessageBody body) {
