@@ -4,10 +4,12 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.SoftwareVersion;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.RoutingGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.router.RouterNode;
+import dev.skein.router.routes.RouteWatches;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.admin.Bootstrap;
 import dev.skein.server.admin.stateless.ControlFollower;
@@ -36,6 +38,7 @@ import dev.skein.server.consumer.webhook.WebhookHost;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.console.Vitals;
 import dev.skein.server.gateway.console.api.ConsoleApi;
+import dev.skein.server.grpc.CallShares;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.Locations;
@@ -53,6 +56,7 @@ import dev.skein.server.runtime.metrics.BucketedRegistry;
 import dev.skein.server.runtime.startup.StartException;
 import dev.skein.server.runtime.tls.NodeTransport;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.time.Duration;
@@ -393,7 +397,9 @@ public final class SkeinServer implements AutoCloseable {
     private List<ServerServiceDefinition> clientServices(RoleServices.Shared shared) {
         List<ServerServiceDefinition> common = new ArrayList<>();
         messaging.clientServices().stream().map(BindableService::bindService).forEach(common::add);
-        common.add(router.routingService().bindService());
+        common.add(ServerInterceptors.intercept(
+                router.routingService(),
+                new CallShares(RoutingGrpc.getWatchRoutesMethod(), RouteWatches.WATCHERS_MAX)));
         common.add(readiness.grpcService().bindService());
         common.add(ProtoReflectionServiceV1.newInstance().bindService());
         common.add(

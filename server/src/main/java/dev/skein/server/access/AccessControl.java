@@ -53,9 +53,10 @@ public final class AccessControl implements AutoCloseable {
     /** Of keys that have a quota, by their id; others count nothing. */
     private final Map<String, Usage> usage = new ConcurrentHashMap<>();
 
-    /** Open streams whose services do not watch the credential. */
     private final UserStreams userStreams = new UserStreams();
+    private final UserBuffers buffers = new UserBuffers();
 
+    /** Open streams whose services do not watch the credential. */
     private final Set<RevocableCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<ChannelHooks> hooks = Optional.empty();
@@ -83,6 +84,7 @@ public final class AccessControl implements AutoCloseable {
         refusals = new RefusalCounts(time, metrics);
         tokens = new TokenVerifier(config.issuers(), config.guests().orElse(List.of()), time, this::keysChanged);
         tokens.registerMetrics(metrics);
+        metrics.gauge("users.buffered.bytes", () -> buffers::total);
         config.warnings().forEach(log::warn);
     }
 
@@ -252,6 +254,10 @@ public final class AccessControl implements AutoCloseable {
 
     public UserStreams userStreams() {
         return userStreams;
+    }
+
+    public UserBuffers buffers() {
+        return buffers;
     }
 
     Set<RevocableCall<?, ?>> calls() {

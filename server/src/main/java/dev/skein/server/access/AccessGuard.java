@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.client.v1.ConsumersGrpc;
 import dev.skein.proto.client.v1.MessagingGrpc;
@@ -7,6 +8,8 @@ import dev.skein.proto.client.v1.PatternsGrpc;
 import dev.skein.proto.client.v1.PresenceGrpc;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.runtime.CallBytes;
 import dev.skein.server.runtime.rpc.RpcPolicies;
 import dev.skein.server.runtime.rpc.RpcPolicy;
 import dev.skein.wire.Errors;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +55,8 @@ public final class AccessGuard implements ServerInterceptor {
             PatternsGrpc.SERVICE_NAME,
             PresenceGrpc.SERVICE_NAME,
             ConsumersGrpc.SERVICE_NAME);
+
+    private static final int HEALTH_REQUEST_BYTES_MAX = 1 << 10;
 
     private final AccessControl access;
     private final Denials denials;
@@ -89,6 +95,7 @@ public final class AccessGuard implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String service = call.getMethodDescriptor().getServiceName();
         if (HealthGrpc.SERVICE_NAME.equals(service)) {
+            limitRequest();
             return next.startCall(call, headers);
         }
         String authorization = headers.get(AUTHORIZATION);
@@ -104,11 +111,26 @@ public final class AccessGuard implements ServerInterceptor {
         Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection, !gateway);
         Optional<RpcPolicy> admin = RpcPolicies.ofAdmin(call.getMethodDescriptor());
         Error denied = admin.isPresent() ? caller.mayOperate(admin.get().anyOf()) : null;
-        if (denied == null) {
-            return start(caller, call, headers, next);
+        if (denied != null) {
+            denials.denied(call, caller, denied);
+            return refuse(call, denied);
         }
-        denials.denied(call, caller, denied);
-        return refuse(call, denied);
+        return caller.share() == Caller.SERVICE_SHARE
+                ? start(caller, call, headers, next)
+                : BufferedCall.start(
+                        call, access.buffers(), caller.share(), buffered -> start(caller, buffered, headers, next));
+    }
+
+    /** A request without a credential is charged to nobody. */
+    private static void limitRequest() {
+        AtomicLong total = new AtomicLong();
+        CallBytes.listen(bytes -> {
+            if (total.addAndGet(bytes) > HEALTH_REQUEST_BYTES_MAX) {
+                throw Errors.toStatus(Errors.of(
+                        Reason.REASON_INVALID_ARGUMENT,
+                        Checks.text("bytes of a health request", total, "at most " + HEALTH_REQUEST_BYTES_MAX)));
+            }
+        });
     }
 
     /** A session takes its caller when it starts, and is spared a change of context with each frame. */

@@ -14,6 +14,7 @@ import dev.skein.server.gateway.http.LimitedHeaders;
 import dev.skein.server.gateway.http.Origins;
 import dev.skein.server.gateway.http.PipeliningLimit;
 import dev.skein.server.gateway.http.RequestDeadline;
+import dev.skein.server.gateway.http.SocketBuffers;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.gateway.transport.SlicedReads;
@@ -97,6 +98,9 @@ public final class EdgePort implements AutoCloseable {
                         entrance.enter(connection);
                         connection.pipeline().addLast("slices", new SlicedReads(connection, parts.slicesHere()));
                         tls.ifPresent(present -> connection.pipeline().addLast("tls", present.handler(connection)));
+                        parts.access()
+                                .map(access -> new SocketBuffers(connection, access.buffers()))
+                                .ifPresent(buffers -> connection.pipeline().addLast("buffers", buffers));
                         connection
                                 .pipeline()
                                 .addLast("deadline", new RequestDeadline())

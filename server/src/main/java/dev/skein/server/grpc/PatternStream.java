@@ -15,6 +15,7 @@ import dev.skein.proto.client.v1.SubscribePatternResponse;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.access.Caller;
 import dev.skein.server.grpc.wire.FrameBytes;
 import dev.skein.server.messaging.fanout.PatternOutlet;
 import dev.skein.server.messaging.fanout.PatternSubscription;
@@ -95,6 +96,11 @@ final class PatternStream extends ServerStream implements PatternOutlet {
     @Override
     void sendHeartbeat() {
         respond(SubscribePatternResponse.newBuilder().setHeartbeat(Pong.getDefaultInstance()), token());
+    }
+
+    @Override
+    public long share() {
+        return Caller.shareOf(caller);
     }
 
     @Override

@@ -94,7 +94,6 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
         PresenceStream stream =
                 new PresenceStream(desk, owners, shares, loops.here(opened.incrementAndGet()), out, caller);
         out.setOnCancelHandler(stream::gone);
-        out.setOnCloseHandler(stream::gone);
         stream.begin();
         return stream;
     }

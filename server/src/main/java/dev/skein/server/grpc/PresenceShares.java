@@ -12,9 +12,8 @@ import dev.skein.wire.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each user's part of this node's presence streams, and of the heap that their members, watches and unread events
- * take. The streams are counted apart from sessions, because a client has one of each. Services are not counted.
- * Thread-safe.
+ * Each user's part of this node's presence streams, and of the heap that their members and watches take. The streams
+ * are counted apart from sessions, because a client has one of each. Services are not counted. Thread-safe.
  */
 final class PresenceShares {
 
@@ -64,7 +63,7 @@ final class PresenceShares {
         live.remove(share);
     }
 
-    /** An ended stream has no members and no unsent bytes any more. */
+    /** An ended stream has no members any more. */
     synchronized void release(long share) {
         if (share != Caller.SERVICE_SHARE) {
             streams.release(share);

@@ -88,12 +88,6 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private int framesHeld;
     private boolean ended;
 
-    /** Events that were written while the transport was not ready. They count for the user. */
-    private int unreadKib;
-
-    private boolean counted;
-    private boolean transportClosed;
-
     PresenceStream(
             PresenceDesk desk,
             PresenceCalls.Owners owners,
@@ -122,14 +116,8 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         out.setOnReadyHandler(() -> loop.execute(this::ready));
     }
 
-    private void drained() {
-        changesAhead = 0;
-        charge(-unreadKib);
-        unreadKib = 0;
-    }
-
     private void ready() {
-        drained();
+        changesAhead = 0;
         if (!ended && framesHeld > 0) {
             out.request(framesHeld);
             framesHeld = 0;
@@ -145,7 +133,6 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                 shares.release(share);
             }
         }
-        counted = refused == null;
         if (refused != null) {
             ended = true;
             out.onError(Errors.toStatus(refused));
@@ -192,16 +179,13 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         });
     }
 
-    /** The transport has closed the stream. Unless it had ended before, it broke. */
+    /** The stream broke. */
     void gone() {
         loop.execute(() -> {
             if (!ended) {
                 end();
                 loop.schedule(GRACE_MILLIS, this::leaveAll);
             }
-            transportClosed = true;
-            drained();
-            releaseIfEmpty();
         });
     }
 
@@ -411,15 +395,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void tell(String channel, List<PresenceEvent> events) {
-        if (ended) {
-            return;
-        }
-        boolean ready = out.isReady();
-        if (ready) {
-            drained();
-        } else {
-            changesAhead += events.size();
-        }
+        changesAhead = out.isReady() ? 0 : changesAhead + events.size();
         if (changesAhead > CHANGES_AHEAD_MAX) {
             fail(Errors.of(
                     Reason.REASON_SLOW_CONSUMER,
@@ -435,15 +411,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                     .setKind(kind(event.kind()))
                     .setMember(PresenceCalls.written(event.member())));
         }
-        MemberChanges news = changes.build();
-        int kib = ready ? 0 : PresenceShares.kib(news.getSerializedSize());
-        Error refusal = ready ? null : shares.add(share, kib);
-        if (refusal == null) {
-            unreadKib += kib;
-            send(PresenceNews.newBuilder().setChanges(news));
-        } else {
-            fail(Errors.of(Reason.REASON_SLOW_CONSUMER, "the client does not read its events; " + refusal.getText()));
-        }
+        send(PresenceNews.newBuilder().setChanges(changes));
     }
 
     private static MemberChangeKind kind(PresenceEvent.Kind kind) {
@@ -526,17 +494,11 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                         place -> owners.ifOwner(place.channel(), client, this, () -> desk.disconnected(place, client)));
     }
 
+    /** Runs once, after the stream has ended. */
     private void leaveAll() {
         entered.values().forEach(this::leave);
         entered.clear();
-        releaseIfEmpty();
-    }
-
-    private void releaseIfEmpty() {
-        if (counted && transportClosed && entered.isEmpty()) {
-            counted = false;
-            shares.release(share);
-        }
+        shares.release(share);
     }
 
     private void leave(Entry entry) {

@@ -88,8 +88,7 @@ public final class GrpcPort implements AutoCloseable {
             Consumer<NettyServerBuilder> protection) {
         String option = node.peerListen().equals(node.self().peer()) ? "node.peer" : "node.listen.peer";
         // On a slow link, the ping waits behind a page.
-        Consumer<NettyServerBuilder> progress =
-                builder -> builder.addStreamTracerFactory(RequestBytes.FACTORY).keepAliveTimeout(2, TimeUnit.MINUTES);
+        Consumer<NettyServerBuilder> progress = builder -> builder.keepAliveTimeout(2, TimeUnit.MINUTES);
         return open(option, node.peerListen(), services, loops, loops.peers(), protection.andThen(progress));
     }
 
@@ -133,6 +132,7 @@ public final class GrpcPort implements AutoCloseable {
                 .channelType(NioServerSocketChannel.class)
                 .executor(loops.services())
                 .callExecutor(new StreamExecutor())
+                .addStreamTracerFactory(CallBytes.FACTORY)
                 .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(HEADERS_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)

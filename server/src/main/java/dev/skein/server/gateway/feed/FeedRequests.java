@@ -10,6 +10,7 @@ import dev.skein.server.gateway.feed.Feed.FeedPosition;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.http.Answers;
+import dev.skein.server.gateway.http.SocketBuffers;
 import dev.skein.server.gateway.http.Targets;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.gateway.transport.SlicedReads;
@@ -62,7 +63,7 @@ public final class FeedRequests {
                 new EventResponse(context, request, sessions.parts().random());
         checked(context, request, target, after, response::refuse, (channel, position) -> {
             EventSink sink = new EventSink(response, sessions.parts().time(), envelope.equals("true"));
-            Feed feed = add(sink, "events", request, channel);
+            Feed feed = add(context, sink, "events", request, channel);
             sink.attach(feed);
             return feed;
         });
@@ -122,7 +123,7 @@ public final class FeedRequests {
                 },
                 position,
                 sessions.parts().time());
-        Feed feed = add(sink, "poll", request, channel);
+        Feed feed = add(context, sink, "poll", request, channel);
         sink.attach(feed);
         return feed;
     }
@@ -150,9 +151,11 @@ public final class FeedRequests {
         }
     }
 
-    private Feed add(Feed.Sink sink, String transport, FullHttpRequest request, String channel) {
+    private Feed add(
+            ChannelHandlerContext context, Feed.Sink sink, String transport, FullHttpRequest request, String channel) {
         ClientRequest opening = sessions.parts().hooks().request(transport, request.headers());
         Feed feed = sessions.add(loop -> new Feed(sessions, loop, sink, opening, channel));
+        SocketBuffers.of(context.channel()).ifPresent(buffers -> buffers.chargeTo(feed::share));
         polling = feed;
         return feed;
     }

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +71,11 @@ public final class EndlessResponse extends ChannelInboundHandlerAdapter {
 
     public void attach(Writer opened) {
         writer = opened;
+    }
+
+    /** See {@link SocketBuffers#chargeTo}. */
+    public void chargeTo(LongSupplier user) {
+        SocketBuffers.of(connection).ifPresent(buffers -> buffers.chargeTo(user));
     }
 
     /** Whether more can be written without piling up. */

@@ -122,7 +122,7 @@ public final class EdgeSession implements Live {
 
         @Override
         public long share() {
-            return Caller.shareOf(credential.caller());
+            return EdgeSession.this.share();
         }
 
         @Override
@@ -176,8 +176,8 @@ public final class EdgeSession implements Live {
                 presence,
                 parts.fanout()
                         .pump(
-                                turn -> loop.execute(() -> parts.runInSlice(
-                                        loop, Caller.shareOf(credential.caller()), () -> transport.batch(turn))),
+                                turn -> loop.execute(
+                                        () -> parts.runInSlice(loop, share(), () -> transport.batch(turn))),
                                 transport::isReady,
                                 EdgeLimits.READS_MAX),
                 this::answered);
@@ -248,6 +248,11 @@ public final class EdgeSession implements Live {
         return true;
     }
 
+    /** See {@link Caller#share}. Before the client has signed in, it is that of services. */
+    public long share() {
+        return Caller.shareOf(credential.caller());
+    }
+
     /** See {@link Caller#connectionShareOf}. Thread-safe. */
     long connectionShare() {
         return connectionShare;
@@ -278,7 +283,7 @@ public final class EdgeSession implements Live {
     public void gone() {
         credential.disconnected();
         shared.registry().lingers(this);
-        parts.runInSlice(loop, Caller.shareOf(credential.caller()), () -> {
+        parts.runInSlice(loop, share(), () -> {
             presence.close();
             linger(parts.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(EdgeLimits.PUBLISH_TIMEOUT_MILLIS));
         });
@@ -672,7 +677,7 @@ public final class EdgeSession implements Live {
         served.close();
         channels.stopSending();
         // A user's sessions can all end at once, as when their token expires.
-        parts.runInSlice(loop, Caller.shareOf(credential.caller()), () -> {
+        parts.runInSlice(loop, share(), () -> {
             channels.closeAll();
             presence.close();
         });

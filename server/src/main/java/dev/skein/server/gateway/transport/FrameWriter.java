@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.transport;
 
 import dev.skein.core.TimeSource;
+import dev.skein.server.gateway.http.SocketBuffers;
 import dev.skein.server.gateway.protocol.Codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -49,6 +50,7 @@ final class FrameWriter {
     private final Queue<byte[]> held = new ArrayDeque<>(0);
 
     private long heldBytes;
+    private final @Nullable SocketBuffers buffers;
 
     /** No reply may overtake the first so many of those held. */
     private int barrier;
@@ -75,6 +77,7 @@ final class FrameWriter {
         this.writtenNanos = time.nanoTime();
         this.window = new SendWindow(writtenNanos);
         this.consolidation = connection.pipeline().context(FlushConsolidationHandler.class);
+        this.buffers = SocketBuffers.of(connection).orElse(null);
     }
 
     boolean isReady() {
@@ -172,6 +175,9 @@ final class FrameWriter {
         if (window.needsProbe(0)) {
             // The window has shrunk, and may be closed by bytes that no probe covers.
             probe();
+        }
+        if (buffers != null) {
+            buffers.holds(heldBytes);
         }
     }
 

@@ -42,6 +42,7 @@ public final class StreamTransport implements Transport {
     }
 
     public void attach(EdgeSession session) {
+        response.chargeTo(session::share);
         response.attach(new EndlessResponse.Writer() {
             @Override
             public void ready() {

@@ -7,6 +7,9 @@ import dev.skein.proto.error.v1.Error;
 /** Where the events of a {@link PatternSubscription} go. Called on the subscription's loop, in order. */
 public interface PatternOutlet {
 
+    /** See {@link dev.skein.server.access.Caller#share}. It never changes. */
+    long share();
+
     /** Whether the transport takes more. When it does again, call {@link PatternSubscription#go}. */
     boolean isReady();
 

@@ -207,6 +207,7 @@ public final class PatternSubscription {
         long reached = positions[shard.id.number()].getShardSerial();
         return ScanShardRequest.newBuilder()
                 .setShard(shard.id.number())
+                .setShare(outlet.share())
                 .setPattern(pattern.toString())
                 .setCatchingUp(shard.lastAtStart == UNKNOWN || reached < shard.lastAtStart);
     }
@@ -217,7 +218,7 @@ public final class PatternSubscription {
             Consumer<ScanShardResponse> onPage,
             Consumer<Error> onError) {
         node.reads
-                .onBehalfOf(new Requester(Requester.NODE.share(), lifetime))
+                .onBehalfOf(new Requester(outlet.share(), lifetime))
                 .scan(shard.id, request.build(), loop)
                 .whenComplete((page, failure) -> loop.execute(() -> {
                     endIfDeleted();
@@ -251,7 +252,7 @@ public final class PatternSubscription {
         if (!closed) {
             closed = true;
             lifetime.cancel(null);
-            node.closed(this);
+            node.closed(this, outlet.share());
         }
     }
 

@@ -8,8 +8,10 @@ import dev.skein.core.TimeSource;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.PatternPosition;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
@@ -33,6 +35,8 @@ public final class PatternSubscriptions {
     final TimeSource time;
 
     private final AtomicInteger followed = new AtomicInteger();
+    private final FairShares shares = new FairShares(
+            "shards followed by patterns", SHARDS_FOLLOWED_MAX, () -> SHARDS_FOLLOWED_MAX - followed.get());
 
     PatternSubscriptions(
             String clusterId, ShardMap shards, ChannelReads reads, FanoutMetrics metrics, TimeSource time) {
@@ -60,9 +64,13 @@ public final class PatternSubscriptions {
         List<PatternPosition> positions =
                 request.hasResumeToken() ? positions(request.getResumeToken(), pattern, namespace) : List.of();
         PatternSubscription opened = new PatternSubscription(this, pattern, namespace, loop, outlet);
+        Error refusal = shares.take(outlet.share(), opened.shardsFollowed());
+        if (refusal != null) {
+            throw new ReplicationException(refusal);
+        }
         int count = followed.addAndGet(opened.shardsFollowed());
         if (count > SHARDS_FOLLOWED_MAX) {
-            closed(opened);
+            closed(opened, outlet.share());
             throw new ReplicationException(
                     Reason.REASON_OVERLOADED,
                     Checks.text("shards followed by patterns", count, "at most " + SHARDS_FOLLOWED_MAX + " on a node"));
@@ -71,7 +79,8 @@ public final class PatternSubscriptions {
         return opened;
     }
 
-    void closed(PatternSubscription subscription) {
+    void closed(PatternSubscription subscription, long share) {
+        shares.release(share, subscription.shardsFollowed());
         followed.addAndGet(-subscription.shardsFollowed());
     }
 

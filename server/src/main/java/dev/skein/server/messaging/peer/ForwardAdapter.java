@@ -15,7 +15,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.peer.locate.ShardMap;
-import dev.skein.server.runtime.RequestBytes;
+import dev.skein.server.runtime.CallBytes;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -78,7 +78,7 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
         out.disableAutoRequest();
         out.setOnCancelHandler(() -> {});
         out.request(FRAMES_MAX);
-        RequestBytes.listen(this::arrived);
+        CallBytes.listen(this::arrived);
     }
 
     /** On a slow link, the caller's echoes wait behind its large frame, so it gets one without asking. */

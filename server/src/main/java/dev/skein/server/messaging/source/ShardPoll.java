@@ -10,7 +10,9 @@ import dev.skein.replication.ScanPage;
 import dev.skein.replication.ShardPosition;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardScanner;
+import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
+import io.grpc.Context;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +31,7 @@ public final class ShardPoll implements ShardScanner.Listener {
     private final ShardReplica replica;
     private final ScanShardRequest request;
     private final ReaderPool readers;
+    private final Requester requester;
     private final Loop loop;
     private final ShardScanner scanner;
     private final ChannelPattern pattern;
@@ -48,6 +51,7 @@ public final class ShardPoll implements ShardScanner.Listener {
         this.replica = replica;
         this.request = request;
         this.readers = readers;
+        this.requester = new Requester(request.getShare(), Context.ROOT);
         this.loop = loop;
         this.scanner = replica.scanner();
         this.pattern = ChannelPattern.parseInNamespace(request.getPattern());
@@ -75,7 +79,7 @@ public final class ShardPoll implements ShardScanner.Listener {
         scanner.scanRecent(pattern, scanner.end(), 1, 1);
         return replica.confirmRead()
                 .thenCompose(confirmed -> request.hasSinceMs()
-                        ? readers.read(() -> scanner.seek(request.getSinceMs()))
+                        ? readers.read(requester, () -> scanner.seek(request.getSinceMs()))
                         : CompletableFuture.completedFuture(scanner.end()))
                 .thenApply(position -> ScanShardResponse.newBuilder()
                         .setThrough(ScanWire.position(position))
@@ -118,8 +122,8 @@ public final class ShardPoll implements ShardScanner.Listener {
                 : scanner.scanLive(pattern, start, EVENTS_MAX, bytesMax);
         CompletableFuture<ScanShardResponse> page = inMemory.map(
                         recent -> CompletableFuture.completedFuture(ScanWire.response(recent)))
-                .orElseGet(() ->
-                        readers.read(() -> ScanWire.response(scanner.scan(pattern, start, EVENTS_MAX, bytesMax))));
+                .orElseGet(() -> readers.read(
+                        requester, () -> ScanWire.response(scanner.scan(pattern, start, EVENTS_MAX, bytesMax))));
         if (page.isDone() && !page.isCompletedExceptionally()) {
             scanned(page.join());
         } else {

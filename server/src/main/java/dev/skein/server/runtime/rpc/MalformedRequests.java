@@ -4,9 +4,7 @@ import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.wire.Errors;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -15,11 +13,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Refuses a request that is no valid protobuf message with {@code INVALID_ARGUMENT}. By itself, grpc-java reports an
@@ -54,7 +49,7 @@ public final class MalformedRequests {
         Parser<Q> lenient =
                 new Parser<>(parser, malformed, prototype.getDescriptorForType().getFullName());
         ServerCallHandler<Q, A> handler = (call, headers) -> {
-            Call<Q, A> refusable = new Call<>(call);
+            EndableCall<Q, A> refusable = new EndableCall<>(call);
             return new Listener<>(method.getServerCallHandler().startCall(refusable, headers), refusable, lenient);
         };
         return ServerMethodDefinition.create(
@@ -82,55 +77,12 @@ public final class MalformedRequests {
         }
     }
 
-    /** The handler of a stream may be writing on another thread when the call is refused. */
-    private static final class Call<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private volatile boolean closed;
-        private volatile boolean refused;
-
-        Call(ServerCall<Q, A> call) {
-            super(call);
-        }
-
-        synchronized void refuse(String type) {
-            String text = Checks.text(
-                    "request", "malformed", "a " + type + " whose strings are UTF-8, within the size limit");
-            StatusRuntimeException error = Errors.toStatus(Errors.of(Reason.REASON_INVALID_ARGUMENT, text));
-            if (!closed) {
-                close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
-            }
-            refused = true;
-        }
-
-        @Override
-        public synchronized void sendHeaders(Metadata headers) {
-            if (!refused) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public synchronized void sendMessage(A message) {
-            if (!refused) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public synchronized void close(Status status, Metadata trailers) {
-            if (!refused) {
-                closed = true;
-                super.close(status, trailers);
-            }
-        }
-    }
-
-    /** A call that was refused, or that grpc-java has closed after an exception, looks cancelled to its handler. */
     private static final class Listener<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final Call<Q, ?> call;
+        private final EndableCall<Q, ?> call;
         private final Parser<Q> parser;
 
-        Listener(ServerCall.Listener<Q> handler, Call<Q, ?> call, Parser<Q> parser) {
-            super(handler);
+        Listener(ServerCall.Listener<Q> handler, EndableCall<Q, ?> call, Parser<Q> parser) {
+            super(call.guard(handler));
             this.call = call;
             this.parser = parser;
         }
@@ -139,25 +91,10 @@ public final class MalformedRequests {
         @SuppressWarnings("ReferenceEquality") // a valid request may be empty too
         public void onMessage(Q request) {
             if (request == parser.malformed) {
-                call.refuse(parser.type);
-            } else if (!call.refused) {
-                super.onMessage(request);
-            }
-        }
-
-        @Override
-        public void onHalfClose() {
-            if (!call.refused) {
-                super.onHalfClose();
-            }
-        }
-
-        @Override
-        public void onComplete() {
-            if (call.refused || !call.closed) {
-                super.onCancel();
+                String expected = "a " + parser.type + " whose strings are UTF-8, within the size limit";
+                call.end(Errors.of(Reason.REASON_INVALID_ARGUMENT, Checks.text("request", "malformed", expected)));
             } else {
-                super.onComplete();
+                super.onMessage(request);
             }
         }
     }

@@ -1,0 +1,66 @@
+package dev.skein.server.runtime;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+
+/**
+ * Tells a call's handler of the bytes of its messages, also while a request is incomplete. gRPC reports whole HTTP/2
+ * frames, which have up to 16 KiB.
+ */
+public final class CallBytes extends ServerStreamTracer {
+
+    private static final Context.Key<CallBytes> OF_CALL = Context.key("call bytes");
+
+    static final ServerStreamTracer.Factory FACTORY = new ServerStreamTracer.Factory() {
+        @Override
+        public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+            return new CallBytes();
+        }
+    };
+
+    /** Its methods must not block. */
+    public interface Listener {
+
+        /** Runs on the event loop. An exception fails the call with its status, and frees the call's buffers. */
+        void received(long bytes);
+
+        /** The bytes since the last time were a whole request. */
+        default void requestComplete() {}
+
+        /** A response was queued. Runs on the sender's thread. */
+        default void queued(long bytes) {}
+    }
+
+    private volatile Listener listener = bytes -> {};
+
+    private CallBytes() {}
+
+    /** Sets the listener of the present call. */
+    public static void listen(Listener listener) {
+        CallBytes ofCall = OF_CALL.get();
+        if (ofCall != null) {
+            ofCall.listener = listener;
+        }
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+        return context.withValue(OF_CALL, this);
+    }
+
+    @Override
+    public void inboundWireSize(long bytes) {
+        listener.received(bytes);
+    }
+
+    @Override
+    public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+        listener.requestComplete();
+    }
+
+    @Override
+    public void outboundWireSize(long bytes) {
+        listener.queued(bytes);
+    }
+}

@@ -1,0 +1,245 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.PublishRequest;
+import dev.skein.proto.client.v1.PublishResponse;
+import dev.skein.router.routes.RouteWatches;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One user takes all that they can of something that a node has little of, and another user is still served. */
+@Timeout(120)
+class UserSharesIT {
+    private static final String EVE = AccessCluster.token("users", "eve", AccessCluster.caps());
+    private static final String BOB = AccessCluster.token("users", "bob", AccessCluster.caps());
+    private static final int CALLS_PER_CONNECTION = 1_000;
+    private static final int MESSAGE_BYTES = 60_000;
+    private static final String LARGE = '"' + "a".repeat(MESSAGE_BYTES) + '"';
+
+    private static AccessCluster cluster;
+
+    private final List<ManagedChannel> connections = new ArrayList<>();
+    private final List<AccessProbe> probes = new ArrayList<>();
+    private int calls;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        // The hooks never respond.
+        cluster = new AccessCluster(directory, asked -> "");
+        for (int i = 0; i < 20; i++) {
+            cluster.publish("chat:large", LARGE);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void everythingIsReleased() {
+        connections.forEach(ManagedChannel::shutdownNow);
+        probes.forEach(AccessProbe::close);
+        eventually(() -> assertEquals(0, buffered()));
+        assertTrue(describe(EVE).has("<end>OK"));
+    }
+
+    @Test
+    void unreadStreamsStopTheirUserAlone() {
+        Runnable more = () -> open("Messaging/Subscribe", "channel: 'chat:large' start {serial: 1}");
+
+        repeatUntil(more, 100, () -> describe(EVE), "unread responses and incomplete requests");
+
+        assertTrue(buffered() < Runtime.getRuntime().maxMemory() / 3, () -> buffered() + " bytes");
+        bob("Messaging/Subscribe", "channel: 'chat:large' start {serial: 1}").await("caught_up");
+    }
+
+    @Test
+    void unreadPagesCountAfterTheirCallsHaveEndedAndLeaveRoomForOthers() {
+        String page = "channel: 'chat:large'";
+        Runnable more = () -> open("Messaging/History", page);
+
+        repeatUntil(more, 10, () -> cluster.storage.rpc("Messaging/History", EVE, page), "responses of this user");
+
+        assertTrue(buffered() > 100L * MESSAGE_BYTES, () -> buffered() + " bytes");
+        assertTrue(finished(bob("Messaging/History", page)).has("<end>OK"));
+    }
+
+    @Test
+    void requestsThatNeverEndStopTheirUserAlone() {
+        PublishRequest.Builder large = PublishRequest.newBuilder();
+        large.getPublishBuilder()
+                .getSectionBuilder()
+                .addChannelsBuilder()
+                .addMessagesBuilder()
+                .setPayload(ByteString.copyFrom(new byte[3 << 20]));
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), EVE);
+        long budget = Runtime.getRuntime().maxMemory() / 4;
+        List<Status> ended = new CopyOnWriteArrayList<>();
+
+        while (ended.isEmpty()) {
+            long before = buffered();
+            ClientCall<PublishRequest, PublishResponse> call =
+                    connection().newCall(MessagingGrpc.getPublishMethod(), CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            ended.add(status);
+                        }
+                    },
+                    headers);
+            call.sendMessage(large.build());
+            // A unary call flushes only at its end, but another call flushes the connection.
+            finished(new AccessProbe.Rpc(connection(), cluster.methods.get("Routing/Probe"), BOB).send(""));
+            eventually(() -> assertTrue(!ended.isEmpty() || buffered() >= before + (3 << 20)));
+            assertTrue(buffered() < budget, () -> buffered() + " bytes");
+        }
+
+        assertTrue(ended.get(0).getDescription().contains("incomplete requests"), ended::toString);
+        assertTrue(describe(BOB).has("<end>OK"));
+    }
+
+    @Test
+    void aHealthRequestMustBeSmall() {
+        AccessProbe large = finished(cluster.storage.rpc("Health/Check", "", "service: '" + "x".repeat(2_000) + "'"));
+
+        assertTrue(large.has("bytes of a health request"), large::toString);
+    }
+
+    @Test
+    void routeWatchesAreShared() {
+        for (int i = 0; i < RouteWatches.WATCHERS_MAX; i++) {
+            AccessProbe watch = open("Routing/WatchRoutes", "");
+            watch.await("<message>|<end>");
+            if (watch.has("<end>")) {
+                assertTrue(watch.has("WatchRoutes calls of this user: 8001"), watch::toString);
+                break;
+            }
+        }
+
+        bob("Routing/WatchRoutes", "").await("<message>");
+    }
+
+    @Test
+    void shardsFollowedByPatternsAreShared() {
+        // The credentials reach only the cluster's own namespaces, so one of them gets more shards.
+        cluster.asRoot("Admin/DeleteNamespace", "name: 'closed'");
+        eventually(() -> cluster.asRoot(
+                "Admin/CreateNamespace", "spec {name: 'closed' shards: 32 survival_goal: SURVIVAL_GOAL_ZONE}"));
+        AccessProbe last;
+        do {
+            last = open("Patterns/SubscribePattern", "pattern: 'closed:*'");
+            last.await("<message>|<end>");
+        } while (!last.has("at most"));
+
+        assertTrue(last.has("shards followed by patterns of this user"), last::toString);
+        bob("Patterns/SubscribePattern", "pattern: 'chat:*'").await("started");
+    }
+
+    @Test
+    void unansweredPublishesAreShared() {
+        Runnable more = () -> open("Messaging/Publish", AccessCluster.publishing("hooked:room", "1"));
+        String publish = AccessCluster.publishing("chat:room", "1");
+
+        repeatUntil(more, 500, () -> cluster.storage.rpc("Messaging/Publish", EVE, publish), "publishes of this user");
+
+        assertTrue(finished(bob("Messaging/Publish", publish)).has("<end>OK"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/connection/websocket", "/connection/uni_http_stream", "/events"})
+    void whatTheGatewayCannotSendCountsForItsUser(String route) {
+        String room = "chat:unread" + route.replace('/', '-');
+        if (route.equals("/events")) {
+            probes.add(cluster.storage.http(
+                    route + "?channel=" + URLEncoder.encode(room, StandardCharsets.UTF_8), EVE, ""));
+        } else if (route.endsWith("websocket")) {
+            probes.add(cluster.storage.connect(route, EVE, ""));
+            probes.get(0).send("{'id':2,'subscribe':{'channel':'" + room + "'}}");
+        } else {
+            probes.add(cluster.storage.connect(route, EVE, room));
+        }
+
+        // The kernel's buffers take several megabytes first.
+        for (int i = 0; buffered() < MESSAGE_BYTES / 2; i++) {
+            assertFalse(i > 1_000, "nothing is counted");
+            cluster.publish(room, LARGE);
+        }
+    }
+
+    /** Takes more in batches, until a call is refused with this text. */
+    private static void repeatUntil(Runnable more, int batch, Supplier<AccessProbe> call, String refusal) {
+        eventually(() -> {
+            IntStream.range(0, batch).forEach(i -> more.run());
+            AccessProbe last = finished(call.get());
+            assertTrue(last.has(refusal), last::toString);
+        });
+    }
+
+    private static long buffered() {
+        return (Long) cluster.storage
+                .server
+                .metrics()
+                .getGauges()
+                .get("users.buffered.bytes")
+                .getValue();
+    }
+
+    private static AccessProbe describe(String user) {
+        return finished(cluster.storage.rpc("Messaging/DescribeNamespace", user, "namespace: 'chat'"));
+    }
+
+    private static AccessProbe finished(AccessProbe call) {
+        call.await(AccessProbe.END);
+        return call;
+    }
+
+    private AccessProbe bob(String method, String request) {
+        probes.add(cluster.storage.rpc(method, BOB, request));
+        return probes.get(probes.size() - 1);
+    }
+
+    /** A call of the first user, which reads only when the test does. */
+    private AccessProbe open(String method, String request) {
+        return new AccessProbe.Rpc(connection(), cluster.methods.get(method), EVE).send(request);
+    }
+
+    private ManagedChannel connection() {
+        if (calls++ % CALLS_PER_CONNECTION == 0) {
+            connections.add(NettyChannelBuilder.forTarget(cluster.storage.server.clientAddress())
+                    .usePlaintext()
+                    .directExecutor()
+                    .flowControlWindow(1 << 16)
+                    .build());
+        }
+        return connections.get(connections.size() - 1);
+    }
+}
