@@ -1,7 +1,6 @@
 package dev.skein.server.gateway.transport;
 
 import dev.skein.core.TimeSource;
-import dev.skein.server.gateway.http.SocketBuffers;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
@@ -35,14 +34,10 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     private static final Logger log = LoggerFactory.getLogger(WebSocketTransport.class);
 
-    /** Of a client's ping or pong, with its mask. */
-    private static final int CONTROL_HEADER_BYTES = 6;
-
     private final Channel connection;
     private final SlicedReads reads;
     private final Codec codec;
     private final FrameWriter frames;
-    private final @Nullable SocketBuffers buffers;
     private @Nullable EdgeSession session;
     private boolean closing;
     private boolean spoken;
@@ -62,15 +57,10 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
         this.reads = reads;
         this.codec = codec;
         this.frames = new FrameWriter(connection, codec, time, inParts, this::resume);
-        this.buffers = SocketBuffers.of(connection).orElse(null);
     }
 
     void attach(EdgeSession opened) {
         session = opened;
-        if (buffers != null) {
-            buffers.chargeTo(opened::share);
-            buffers.messageReceived();
-        }
         reads.handOver(new SlicedReads.Session() {
             @Override
             public boolean runInSlice(Runnable work) {
@@ -87,7 +77,6 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
         readFrame = true;
-        countReceived(frame);
         if (frame instanceof TextWebSocketFrame && !ByteBufUtil.isText(frame.content(), StandardCharsets.UTF_8)) {
             close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA.code(), "text frame is not UTF-8");
         } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
@@ -100,17 +89,6 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
             pinged(context, frame);
         } else if (frame instanceof CloseWebSocketFrame) {
             closedByClient(context, frame);
-        }
-    }
-
-    private void countReceived(WebSocketFrame frame) {
-        if (buffers == null) {
-            return;
-        }
-        if (frame instanceof PingWebSocketFrame || frame instanceof PongWebSocketFrame) {
-            buffers.skipped(CONTROL_HEADER_BYTES + frame.content().readableBytes());
-        } else {
-            buffers.messageReceived();
         }
     }
 
