@@ -197,20 +197,27 @@ class GroupRecoveryIT {
     void aLateLetterIsFoundInAnotherNamespaceAndInAChannelThatTheGroupNoLongerHas() {
         await(client.admin().createNamespace(NamespaceSpec.named("jobs").withShards(2)));
         await(client.admin().createNamespace(NamespaceSpec.named("dlq").withShards(2)));
+        await(client.admin().createNamespace(NamespaceSpec.named("spare").withShards(1)));
         create(GroupSpec.of("elsewhere", "jobs:a").withDeadLetters("dlq:dead", 1));
         create(GroupSpec.of("moved", "jobs:a").withDeadLetters("jobs:first", 1));
         create(GroupSpec.of("purged", "jobs:a").withDeadLetters("jobs:purged", 1));
         publish("jobs:a", "good");
         publish("jobs:a", "bad");
         Instant until = backUp("jobs");
-        await(client.groups().update("moved", GroupUpdate.none().withDeadLetterChannel("jobs:second")));
+        await(client.groups().update("moved", GroupUpdate.none().withDeadLetterChannel("spare:second")));
+        OutgoingMessage forged = OutgoingMessage.of("forged")
+                .withHeader("skein-dead-letter-group", "elsewhere")
+                .withHeader("skein-dead-letter-channel", "jobs:a")
+                .withHeader("skein-dead-letter-serial", "1");
+        client.blocking().publish("dlq:dead", forged);
         failBad("elsewhere", "dlq:dead");
-        failBad("moved", "jobs:second");
+        failBad("moved", "spare:second");
         failBad("purged", "jobs:purged");
         await(client.deletions().delete(Deletion.of("jobs:purged", 1)));
         await(client.groups().update("moved", GroupUpdate.none().withDeadLetterChannel("jobs:third")));
         backUp("jobs");
         backUp("dlq");
+        backUp("spare");
         deleteNamespace("jobs");
 
         String notes = await(client.backups()
@@ -225,6 +232,7 @@ class GroupRecoveryIT {
         assertTrue(notes.contains("were removed from jobs:purged before an increment copied them"), notes);
         deleteNamespace("jobs");
         deleteNamespace("dlq");
+        deleteNamespace("spare");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,12 +40,17 @@ class RestoreAfterRecoveryIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 publish(client, "a", "kept");
                 publish(client, "a", "private");
+                publish(client, "c", "secret");
+                publish(client, "d", "regretted");
+                publish(client, "d", "last");
                 assertEquals("kept private", texts(client, "a"));
+                assertEquals("regretted last", texts(client, "d"));
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
                 publish(client, "a", "lost");
                 publish(client, "b", "lost");
+                await(client.deletions().delete(Deletion.of("c", 1)));
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             Instant beforeLoss = Instant.now();
@@ -64,20 +70,24 @@ class RestoreAfterRecoveryIT {
         publish(client, "b", "reuses a lost serial");
         await(client.deletions().delete(Deletion.of("a", 2)));
         await(client.deletions().delete(Deletion.of("b", 1)));
+        // The survivor may not have known that it was committed.
+        await(client.deletions().delete(Deletion.of("d", 1)));
         await(client.backups().create(backup, BackupOptions.defaults()));
 
-        restore(client, "earlier", beforeLoss, "before a forced recovery");
-        restore(client, "later", afterLoss, "lost up to 2 backed-up messages");
+        restore(client, "earlier", beforeLoss, "before a forced recovery", "the same messages (1 in default:b)");
+        restore(client, "later", afterLoss, "lost up to 2 backed-up messages", "has been done (1 in default:c)");
 
         assertEquals("kept DELETED lost", texts(client, "earlier:a"));
         assertEquals("lost", texts(client, "earlier:b"));
+        assertEquals("DELETED", texts(client, "earlier:c"));
+        assertEquals("DELETED last", texts(client, "earlier:d"));
         assertEquals("kept DELETED new", texts(client, "later:a"));
     }
 
-    private void restore(SkeinClient client, String name, Instant until, String note) {
+    private void restore(SkeinClient client, String name, Instant until, String... notes) {
         RestoreReport report = await(client.backups()
                 .restore(backup, RestoreOptions.defaults().withNewName(name).withUntil(until)));
-        assertTrue(report.notes().toString().contains(note), report::toString);
+        assertTrue(Stream.of(notes).allMatch(report.notes().toString()::contains), report::toString);
     }
 
     private static Receipt publish(SkeinClient client, String channel, String text) {

@@ -1,28 +1,69 @@
 package dev.skein.client.internal.backup;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
+import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A shard across a forced recovery. The new epoch shares a prefix of each channel with the old one, and assigns the
- * later serials again.
- *
- * @param before the last file of the old epoch
- * @param after a file of a later epoch
+ * later serials again. It records only the part that was known to be committed. The recovery may have kept more, which
+ * shows in the times of its messages.
  */
-record EpochChange(ShardFile before, ShardFile after) {
+final class EpochChange {
+
+    private final ShardFile before;
+    private final ShardFile full;
+    private final ShardFile after;
+
+    /** By channel, for those that go beyond the recorded prefix in the old epoch. */
+    private final Supplier<Map<String, Tail>> tails = Suppliers.memoize(this::readTails);
+
+    /**
+     * @param before the last file of the old epoch
+     * @param later the files of a later epoch, from its full copy on
+     */
+    EpochChange(ShardFile before, List<ShardFile> later) {
+        this.before = before;
+        this.full = later.get(0);
+        this.after = later.get(later.size() - 1);
+    }
+
+    /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
+    private static final class Tail {
+        long shared;
+        long firstNew = Long.MAX_VALUE;
+
+        Tail(long shared) {
+            this.shared = shared;
+        }
+    }
 
     @FunctionalInterface
     private interface Visitor {
         void visit(ChannelState old, long sharedSerial, List<ChannelState> later);
+    }
+
+    ShardFile before() {
+        return before;
+    }
+
+    ShardFile after() {
+        return after;
     }
 
     /** The retained serials of the old epoch that the new one does not share, including those in gaps. */
@@ -31,6 +72,32 @@ record EpochChange(ShardFile before, ShardFile after) {
         join((old, shared, later) ->
                 lost.add(Math.max(0, old.getLastSerial() - Math.max(shared, old.getFirstSerial() - 1))));
         return lost.sum();
+    }
+
+    /** The messages that the later epoch has again, because the recovery lost their deletion or purge. */
+    Shortfall revived() {
+        Shortfall revived = new Shortfall();
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(before))) {
+            join((old, shared, later) -> {
+                RangeSet<Long> back = removed(cursor.find(old.getChannelBytes()));
+                back.removeAll(removed(later));
+                revived.add(old.getChannel(), later.isEmpty() ? 0 : count(back, 1, shared));
+            });
+        }
+        return revived;
+    }
+
+    /** The messages of the old epoch whose serials the later one has removed, when it may have shared them. */
+    Shortfall maybeRemoved() {
+        Shortfall unknown = new Shortfall();
+        join((old, shared, later) -> {
+            Tail tail = tails.get().get(old.getChannel());
+            if (tail != null) {
+                long last = Math.min(old.getLastSerial(), tail.firstNew - 1);
+                unknown.add(old.getChannel(), count(removed(later), Math.max(shared + 1, old.getFirstSerial()), last));
+            }
+        });
+        return unknown;
     }
 
     /** Whether the later file shows that the shard had moved on from the earlier one at a time. */
@@ -68,6 +135,50 @@ record EpochChange(ShardFile before, ShardFile after) {
     }
 
     private void join(Visitor visitor) {
+        Map<String, Tail> known = tails.get();
+        joinRecorded((old, recorded, later) -> {
+            Tail tail = known.get(old.getChannel());
+            visitor.visit(old, tail == null ? recorded : tail.shared, later);
+        });
+    }
+
+    /** A message that is not newer than the old epoch's file was kept by the recovery, and so were those before it. */
+    private Map<String, Tail> readTails() {
+        Map<String, Tail> found = new HashMap<>();
+        joinRecorded((old, recorded, later) -> {
+            if (old.getLastSerial() > recorded && !later.isEmpty()) {
+                found.put(old.getChannel(), new Tail(recorded));
+            }
+        });
+        ShardFile.forEachRun(found.isEmpty() ? List.of() : List.of(full), run -> {
+            Tail tail = found.get(run.getChannel());
+            if (tail != null && run.getTimeMs() <= before.record().getTimeMs()) {
+                tail.shared = Math.max(tail.shared, run.getFirstSerial() + run.getBodiesCount() - 1);
+            } else if (tail != null) {
+                tail.firstNew = Math.min(tail.firstNew, run.getFirstSerial());
+            }
+        });
+        return found;
+    }
+
+    private static RangeSet<Long> removed(List<ChannelState> channel) {
+        RangeSet<Long> serials = TreeRangeSet.create();
+        for (ChannelState state : channel) {
+            serials.add(Range.closedOpen(0L, state.getFirstSerial()));
+            state.getGapsList().stream()
+                    .filter(gap -> gap.getCause() == GapCause.GAP_CAUSE_DELETED)
+                    .forEach(gap -> serials.add(Range.closedOpen(gap.getFirstSerial(), gap.getLastSerial() + 1)));
+        }
+        return serials;
+    }
+
+    private static long count(RangeSet<Long> serials, long first, long last) {
+        return serials.subRangeSet(Range.closedOpen(first, Math.max(first, last + 1))).asRanges().stream()
+                .mapToLong(range -> range.upperEndpoint() - range.lowerEndpoint())
+                .sum();
+    }
+
+    private void joinRecorded(Visitor visitor) {
         long epoch = before.record().getHeader().getEpoch();
         ShardSummary summary = after.forEachChannel(channel -> {});
         long forgotten = summary.getEpochsList().contains(epoch) ? summary.getSerialFloor() : 0;

@@ -2,6 +2,7 @@ package dev.skein.client.internal.backup;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import dev.skein.client.backup.BackupException;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.Increment;
 import dev.skein.client.internal.backup.format.ShardFile;
@@ -14,21 +15,20 @@ import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.wire.LetterIds;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
- * Finds the restored messages of a namespace whose dead letters the restore lacks, because they came after the restored
- * time or while the backup ran. Their groups are done with them, so they must become pending again. The letters may be
- * in any namespace of the backup, also one that is not restored now.
+ * Finds the restored messages whose dead letters a restore lacks, because they came after the restored time or while
+ * the backup ran. Their groups are done with them, so they must become pending again. The letters may be in any
+ * namespace of the backup, also one that is not restored now.
  */
 final class LateLetters {
 
-    private final RestorePlan plan;
     private final long untilMillis;
     private final FailedMessages failed;
     private final List<String> notes = new ArrayList<>();
@@ -36,23 +36,29 @@ final class LateLetters {
     /** Oldest first. */
     private final List<Increment> increments = new ArrayList<>();
 
-    /** The dead-letter channels of the namespace's groups, from the last increment before the restored time on. */
-    private final Set<String> channels = new TreeSet<>();
-
-    /** Reads the files after the restored time, if the namespace has groups. */
-    LateLetters(BackupDirectory backup, RestorePlan plan, long untilMillis) {
-        this.plan = plan;
+    /** Reads the files after the restored time, if a restored namespace has groups. */
+    LateLetters(BackupDirectory backup, List<RestorePlan> plans, long untilMillis) {
         this.untilMillis = untilMillis;
-        this.failed = new FailedMessages(
-                message -> message.getChannel().startsWith(plan.name() + ":") && message.getTimeMs() <= untilMillis);
-        if (!plan.groups().isEmpty()) {
-            backup.forEachIncrement(increments::add);
-            Collections.reverse(increments);
-            increments.forEach(increment -> increment.namespace(plan.name()).ifPresent(own -> visit(increment, own)));
-            channels.forEach(this::noteIfBehind);
-            if (untilMillis != Long.MAX_VALUE) {
-                readLateFiles();
-            }
+        this.failed = new FailedMessages(message -> message.getTimeMs() <= untilMillis);
+        List<RestorePlan> withGroups =
+                plans.stream().filter(plan -> !plan.groups().isEmpty()).toList();
+        if (withGroups.isEmpty()) {
+            return;
+        }
+        backup.forEachIncrement(increments::add);
+        Collections.reverse(increments);
+        withGroups.forEach(this::readManifests);
+        if (untilMillis != Long.MAX_VALUE) {
+            int last = withGroups.stream()
+                    .mapToInt(RestorePlan::lastIncrement)
+                    .max()
+                    .orElseThrow();
+            // A group may have had a dead-letter channel only between two increments, so no manifest need name it.
+            increments.stream()
+                    .flatMap(increment -> increment.namespaces().stream())
+                    .map(namespace -> namespace.getSpec().getName())
+                    .distinct()
+                    .forEach(namespace -> readLateFiles(namespace, last));
         }
     }
 
@@ -68,84 +74,71 @@ final class LateLetters {
         return notes;
     }
 
-    private void visit(Increment increment, NamespaceRecord own) {
-        if (increment.manifest().getIncrement() > plan.lastIncrement()) {
+    private void readManifests(RestorePlan plan) {
+        // Those of the groups, from the last increment before the restored time on.
+        Set<String> channels = new TreeSet<>();
+        List<Version> versions = versions(plan.name(), plan.lastIncrement());
+        for (Version version : versions) {
+            if (version.increment.manifest().getTimeMs() <= untilMillis) {
+                channels.clear();
+            }
+            version.record.getGroupsList().stream()
+                    .flatMap(RestoredGroups::letterChannel)
+                    .forEach(channels::add);
+        }
+        Version last = versions.get(versions.size() - 1);
+        last.record.getUncopiedLettersList().forEach(failed::add);
+        Consumer<String> skipped = which -> noteSkipped("consumer groups of " + plan.name(), which);
+        if (last.record.getMoreUncopiedLetters()) {
+            skipped.accept("were written while the backup ran, in too many channels");
+        }
+        channels.forEach(channel -> check(channel, last, skipped));
+    }
+
+    /** @param progress has the progress of the channel's groups */
+    private void check(String channel, Version progress, Consumer<String> skipped) {
+        String name = Printable.excerpt(channel);
+        List<Version> versions = versions(ChannelName.parse(channel).namespace(), progress.number());
+        if (versions.isEmpty()) {
+            if (untilMillis != Long.MAX_VALUE) {
+                skipped.accept("came after the restored time, because the backup lacks " + name);
+            }
             return;
         }
-        if (increment.manifest().getTimeMs() <= untilMillis) {
-            channels.clear();
+        int last = versions.get(versions.size() - 1).copiedIn();
+        if (last < progress.copiedIn()) {
+            skipped.accept("came after increment " + last + ", the last with " + name);
         }
-        own.getGroupsList().stream().flatMap(RestoredGroups::letterChannel).forEach(channels::add);
-        if (increment.manifest().getIncrement() == plan.lastIncrement()) {
-            own.getUncopiedLettersList().forEach(failed::add);
-            if (own.getMoreUncopiedLetters()) {
-                noteSkipped("were written while the backup ran, in too many channels");
-            }
+        if (untilMillis != Long.MAX_VALUE && mayHaveLateRemovals(channel, versions)) {
+            skipped.accept("came after the restored time, if those were removed from " + name
+                    + " before an increment copied them");
         }
     }
 
-    /** The letters' namespace may have been left out of the increment that has the groups' progress. */
-    private void noteIfBehind(String channel) {
-        int last = increments.stream()
-                .filter(increment -> increment.namespace(namespaceOf(channel)).isPresent())
-                .mapToInt(increment -> increment.manifest().getIncrement())
-                .max()
-                .orElse(0);
-        if (last == 0 && untilMillis != Long.MAX_VALUE) {
-            noteSkipped("came after the restored time, because the backup lacks " + Printable.excerpt(channel));
-        } else if (last > 0 && last < plan.lastIncrement()) {
-            noteSkipped("came after increment " + last + ", the last with " + Printable.excerpt(channel));
+    private void readLateFiles(String namespace, int lastIncrement) {
+        List<ShardFile> late = versions(namespace, lastIncrement).stream()
+                .flatMap(version -> version.files().stream())
+                .filter(file -> file.record().getTimeMs() > untilMillis)
+                .toList();
+        try {
+            ShardFile.forEachRun(late, run -> {
+                // Any client can send the headers of a letter.
+                if (run.getTimeMs() > untilMillis && LetterIds.isLetter(run.getProducer())) {
+                    failed.addLetters(run);
+                }
+            });
+        } catch (BackupException unreadable) {
+            requireDamage(unreadable);
+            noteSkipped("consumer groups", "are in " + namespace + " (" + unreadable.getMessage() + ")");
         }
-    }
-
-    private static String namespaceOf(String channel) {
-        return ChannelName.parse(channel).namespace();
-    }
-
-    private void readLateFiles() {
-        // A group may have had a channel only between two increments, so all of its own namespace is searched.
-        Map<String, ShardFile> late = new HashMap<>();
-        versions(plan.name()).stream().flatMap(List::stream).forEach(file -> addIfLate(file, late));
-        for (String channel : channels) {
-            List<ShardFile> files = ShardFile.linked(versions(namespaceOf(channel)).stream()
-                    .map(shards -> RestoredGroups.shardsOf(channel, shards).get(0))
-                    .toList());
-            files.forEach(file -> addIfLate(file, late));
-            if (!files.isEmpty() && hasLateRemovals(channel, files)) {
-                noteSkipped("came after the restored time, if those were removed from " + Printable.excerpt(channel)
-                        + " before an increment copied them");
-            }
-        }
-        ShardFile.forEachRun(List.copyOf(late.values()), run -> {
-            // Letters of the first releases have no ids of their own.
-            boolean isLetter = LetterIds.isLetter(run.getProducer()) || channels.contains(run.getChannel());
-            if (isLetter && run.getTimeMs() > untilMillis) {
-                failed.addLetters(run);
-            }
-        });
-    }
-
-    private void addIfLate(ShardFile file, Map<String, ShardFile> late) {
-        if (file.record().getTimeMs() > untilMillis) {
-            late.put(file.path().toString(), file);
-        }
-    }
-
-    /** A namespace's files by increment and shard, until the first that is as new as the restored progress. */
-    private List<List<ShardFile>> versions(String namespace) {
-        List<List<ShardFile>> versions = new ArrayList<>();
-        for (Increment increment : increments) {
-            Optional<NamespaceRecord> record = increment.namespace(namespace);
-            record.map(increment::files).ifPresent(versions::add);
-            if (record.isPresent() && increment.manifest().getIncrement() >= plan.lastIncrement()) {
-                break;
-            }
-        }
-        return versions;
     }
 
     /** Whether the channel has lost any of the serials that it got after the last file before the restored time. */
-    private boolean hasLateRemovals(String channel, List<ShardFile> files) {
+    private boolean mayHaveLateRemovals(String channel, List<Version> versions) {
+        List<ShardFile> files = ShardFile.linked(versions.stream()
+                .map(version ->
+                        RestoredGroups.shardsOf(channel, version.files()).get(0))
+                .toList());
         ByteString name = ByteString.copyFromUtf8(channel);
         Optional<ShardFile> settled = files.stream()
                 .filter(file -> file.record().getTimeMs() <= untilMillis)
@@ -156,11 +149,48 @@ final class LateLetters {
             return last.find(name).stream()
                     .anyMatch(state -> state.getFirstSerial() > known + 1
                             || state.getGapsList().stream().anyMatch(gap -> gap.getLastSerial() > known));
+        } catch (BackupException unreadable) {
+            requireDamage(unreadable);
+            return true;
         }
     }
 
-    private void noteSkipped(String which) {
-        notes.add("consumer groups of " + plan.name() + " may skip messages whose dead letters " + which
-                + "; reset a group to get them");
+    /** A damaged file that the restore does not need must not stop it. */
+    private static void requireDamage(BackupException failure) {
+        if (failure.problem() != BackupException.Problem.DAMAGED) {
+            throw failure;
+        }
+    }
+
+    /** Oldest first, until the first in this increment or a later one. */
+    private List<Version> versions(String namespace, int lastIncrement) {
+        List<Version> versions = new ArrayList<>();
+        for (Increment increment : increments) {
+            increment.namespace(namespace).ifPresent(record -> versions.add(new Version(increment, record)));
+            if (!versions.isEmpty() && versions.get(versions.size() - 1).number() >= lastIncrement) {
+                break;
+            }
+        }
+        return versions;
+    }
+
+    private void noteSkipped(String groups, String which) {
+        notes.add(groups + " may skip messages whose dead letters " + which + "; reset a group to get them");
+    }
+
+    /** A namespace in one increment. */
+    private record Version(Increment increment, NamespaceRecord record) {
+
+        int number() {
+            return increment.manifest().getIncrement();
+        }
+
+        int copiedIn() {
+            return record.getCopiedIn() == 0 ? number() : record.getCopiedIn();
+        }
+
+        List<ShardFile> files() {
+            return increment.files(record);
+        }
     }
 }

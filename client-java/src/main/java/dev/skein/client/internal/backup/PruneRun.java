@@ -138,6 +138,9 @@ public final class PruneRun {
                 .map(each -> each.files(each.namespace(name).orElseThrow()))
                 .toList();
         NamespaceRecord.Builder merged = last.namespace(name).orElseThrow().toBuilder();
+        if (merged.getCopiedIn() == 0) {
+            merged.setCopiedIn(last.manifest().getIncrement());
+        }
         for (int shard = 0; shard < merged.getShardsCount(); shard++) {
             int number = shard;
             List<ShardFile> chain = RestorePlan.chain(

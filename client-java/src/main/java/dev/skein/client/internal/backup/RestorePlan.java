@@ -269,26 +269,36 @@ record RestorePlan(
         int newest = all.size() - 1;
         int last = newest;
         for (int i = newest; i > 0; i--) {
-            if (all.get(i).isFull() && precedesLoss(new EpochChange(all.get(i - 1), all.get(i)), until, note)) {
+            if (all.get(i).isFull()
+                    && precedesLoss(new EpochChange(all.get(i - 1), List.of(all.get(i))), until, note)) {
                 last = i - 1;
             }
         }
         List<ShardFile> files = chain(all, last);
         int settled = lastSettled(files, until);
+        Optional<EpochChange> recovery =
+                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), chain(all, newest)));
+        recovery.stream()
+                .flatMap(change -> change.maybeRemoved()
+                        .note("restores messages whose serials were removed after the recovery; the backup cannot show"
+                                + " whether those were the same messages"))
+                .forEach(note);
         return new Shard(
                 files,
                 settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
                 Optional.of(all.get(last)),
-                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), all.get(newest))),
+                recovery,
                 times.get(last));
     }
 
-    /** Whether a recovery lost messages after the restored time. If it lost none, the later files have them all. */
+    /** Whether a recovery after the restored time lost messages or removals. If not, the later files have them all. */
     private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
         boolean precedes = !change.hasContinuedAt(until);
         long lost;
+        Shortfall revived;
         try {
             lost = change.lostSerials();
+            revived = change.revived();
         } catch (BackupException damaged) {
             if (precedes) {
                 throw damaged;
@@ -296,16 +306,18 @@ record RestorePlan(
             note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
             return false;
         }
-        if (lost > 0) {
-            note.accept(
-                    precedes
-                            ? beforeRecovery(change.before())
-                                    + "; later deletions apply only to messages that the recovery kept"
-                            : "lost up to " + lost
-                                    + " backed-up messages in a forced recovery; to get them, restore until "
-                                    + timeOf(change.before()));
+        if (precedes && (lost > 0 || !revived.isEmpty())) {
+            note.accept(beforeRecovery(change.before())
+                    + "; later deletions apply only to messages that the recovery kept");
+            return true;
         }
-        return precedes && lost > 0;
+        if (lost > 0) {
+            note.accept("lost up to " + lost + " backed-up messages in a forced recovery; to get them, restore until "
+                    + timeOf(change.before()));
+        }
+        revived.note("got removed messages back in a forced recovery; delete them again, unless that has been done")
+                .forEach(note);
+        return false;
     }
 
     private static String beforeRecovery(ShardFile last) {

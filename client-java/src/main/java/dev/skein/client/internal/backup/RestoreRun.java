@@ -63,6 +63,7 @@ final class RestoreRun {
                 plans.stream().map(plan -> request(point, plan)).toList();
         checkNames(requests);
         checkBlocks(plans);
+        LateLetters letters = new LateLetters(backup, plans, RestorePlan.untilMillis(point.options()));
         int keysAdded = credentials.restore(backup.lastIncrement(), notes::add);
         if (!backup.equals(newest)) {
             new CredentialCopy(calls, false).restore(newest.lastIncrement(), note -> {});
@@ -82,8 +83,9 @@ final class RestoreRun {
             restored.add(fill(point, plans.get(i), erased, fileBytes));
         }
         for (int i = 0; i < plans.size(); i++) {
-            finish(point, plans.get(i), requests.get(i));
+            finish(point, plans.get(i), requests.get(i), letters);
         }
+        notes.addAll(letters.notes());
         meter.add(1, 0, 0);
         return new RestoreReport(restored, keysAdded, notes);
     }
@@ -183,7 +185,7 @@ final class RestoreRun {
                 spec.getName(), plan.name(), namespace.getEpoch(), spec.getShards(), messages, begun.getResumed());
     }
 
-    private void finish(RestorePoint point, RestorePlan plan, BeginRestoreRequest request) {
+    private void finish(RestorePoint point, RestorePlan plan, BeginRestoreRequest request, LateLetters letters) {
         String name = request.getSpec().getName();
         List<ShardRecord> shards =
                 plan.shards().stream().map(shard -> shard.last().record()).toList();
@@ -197,11 +199,9 @@ final class RestoreRun {
             throw new SkeinException(
                     Reason.UNKNOWN_NAMESPACE, name + " was deleted during the restore", RetryAdvice.NEVER, Map.of());
         }
-        LateLetters letters = new LateLetters(point.backup(), plan, RestorePlan.untilMillis(point.options()));
         List<RestoredGroups.Progress> progress = plan.groups().stream()
                 .map(group -> importProgress(plan, group, created, letters))
                 .toList();
-        notes.addAll(letters.notes());
         List<String> restored = point.plans().stream().map(RestorePlan::name).toList();
         FinishRestoreResponse response = calls.finishRestore(name, request.getRestoreId(), groups);
         for (int i = 0; i < groups.size(); i++) {
