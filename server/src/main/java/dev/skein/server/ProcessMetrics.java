@@ -48,13 +48,14 @@ final class ProcessMetrics {
         return jmx;
     }
 
-    /** Netty counts the buffers that it allocates past the JVM's own accounting. */
+    /** Netty counts its own buffers. The JVM counts them too, unless Netty allocates them past it. */
     private static long directBytes() {
-        return Math.max(0, PlatformDependent.usedDirectMemory())
-                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                        .filter(pool -> pool.getName().equals("direct"))
-                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                        .sum();
+        long ofNetty = Math.max(0, PlatformDependent.usedDirectMemory());
+        long ofJvm = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
+        return PlatformDependent.useDirectBufferNoCleaner() ? ofNetty + ofJvm : Math.max(ofNetty, ofJvm);
     }
 
     private static String trouble(Replication replication) {
