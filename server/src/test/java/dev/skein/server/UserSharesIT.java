@@ -16,6 +16,18 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -128,6 +140,28 @@ class UserSharesIT {
     }
 
     @Test
+    void tinyFramesCountForTheirObjectsAndAreDroppedAtTheLimit() throws Exception {
+        String[] address = cluster.storage.server.clientAddress().split(":", -1);
+        try (Socket socket = new Socket(address[0], Integer.parseInt(address[1]))) {
+            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+            out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+            writeFrame(out, Http2FrameTypes.SETTINGS, 0, new byte[0]);
+            writeCallsInTinyFrames(out, 0, 10);
+            eventually(() -> assertTrue(buffered() > 1_000_000));
+
+            try {
+                writeCallsInTinyFrames(out, 10, CALLS_PER_CONNECTION);
+            } catch (IOException closed) {
+                // The node may close the connection before the last frame.
+            }
+
+            eventually(() -> assertEquals(0, buffered()));
+        }
+
+        assertTrue(describe(BOB).has("<end>OK"));
+    }
+
+    @Test
     void aHealthRequestMustBeSmall() {
         AccessProbe large = finished(cluster.storage.rpc("Health/Check", "", "service: '" + "x".repeat(2_000) + "'"));
 
@@ -193,6 +227,35 @@ class UserSharesIT {
             assertFalse(i > 1_000, "nothing is counted");
             cluster.publish(room, LARGE);
         }
+    }
+
+    private static void writeCallsInTinyFrames(DataOutputStream out, int from, int to) throws Exception {
+        Http2Headers headers = new DefaultHttp2Headers()
+                .method("POST")
+                .scheme("http")
+                .path("/" + MessagingGrpc.getPublishMethod().getFullMethodName())
+                .authority("localhost")
+                .add("content-type", "application/grpc")
+                .add("te", "trailers")
+                .add("authorization", EVE);
+        for (int stream = 2 * from + 1; stream < 2 * to; stream += 2) {
+            ByteBuf encoded = Unpooled.buffer();
+            new DefaultHttp2HeadersEncoder().encodeHeaders(stream, headers, encoded);
+            writeFrame(out, Http2FrameTypes.HEADERS, stream, ByteBufUtil.getBytes(encoded));
+            // The prefix of a message of 64 KiB. From a thousand small frames on, gRPC would join them.
+            writeFrame(out, Http2FrameTypes.DATA, stream, new byte[] {0, 0, 1, 0, 0});
+            for (int i = 0; i < 900; i++) {
+                writeFrame(out, Http2FrameTypes.DATA, stream, new byte[1]);
+            }
+        }
+        out.flush();
+    }
+
+    private static void writeFrame(DataOutputStream out, byte type, int stream, byte[] payload) throws IOException {
+        out.writeInt(payload.length << 8 | type);
+        out.writeByte(type == Http2FrameTypes.HEADERS ? Http2Flags.END_HEADERS : 0);
+        out.writeInt(stream);
+        out.write(payload);
     }
 
     /** Takes more in batches, until a call is refused with this text. */

@@ -10,6 +10,7 @@ import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.runtime.CallBytes;
+import dev.skein.server.runtime.ConnectionBytes;
 import dev.skein.server.runtime.rpc.RpcPolicies;
 import dev.skein.server.runtime.rpc.RpcPolicy;
 import dev.skein.wire.Errors;
@@ -28,6 +29,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,6 +50,7 @@ public final class AccessGuard implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Attributes.Key<Usage> CONNECTION = Attributes.Key.create("skein-connection-usage");
+    private static final Attributes.Key<BufferedFrames> FRAMES = Attributes.Key.create("skein-connection-frames");
 
     /** Services whose streams end by themselves when their credential expires or is revoked. */
     private static final Set<String> WATCHING = Set.of(
@@ -83,9 +86,12 @@ public final class AccessGuard implements ServerInterceptor {
         port.addTransportFilter(new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes connection) {
-                return connection.toBuilder()
-                        .set(CONNECTION, access.newConnection())
-                        .build();
+                Channel socket = connection.get(ConnectionBytes.SOCKET);
+                Attributes.Builder counted = connection.toBuilder().set(CONNECTION, access.newConnection());
+                if (socket != null) {
+                    counted.set(FRAMES, BufferedFrames.install(socket, access.buffers()));
+                }
+                return counted.build();
             }
         });
     }
@@ -109,6 +115,10 @@ public final class AccessGuard implements ServerInterceptor {
         }
         Usage connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION), "the port counts connections");
         Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection, !gateway);
+        BufferedFrames frames = call.getAttributes().get(FRAMES);
+        if (frames != null) {
+            frames.calledBy(caller.share());
+        }
         Optional<RpcPolicy> admin = RpcPolicies.ofAdmin(call.getMethodDescriptor());
         Error denied = admin.isPresent() ? caller.mayOperate(admin.get().anyOf()) : null;
         if (denied != null) {

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionBytes implements ServerInterceptor {
 
+    /** Set for the transport filters that are added to the port after {@link #install}. */
+    public static final Attributes.Key<Channel> SOCKET = Attributes.Key.create("skein-socket");
+
     private static final Context.Key<LongSupplier> OF_CALL = Context.keyWithDefault("connection bytes", () -> 0);
 
     private record Addresses(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
@@ -40,7 +44,20 @@ public final class ConnectionBytes implements ServerInterceptor {
 
     /** Makes a port count. This replaces its channel factory. */
     void install(NettyServerBuilder port) {
-        port.channelFactory(this::listener).intercept(this);
+        port.channelFactory(this::listener).intercept(this).addTransportFilter(new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes connection) {
+                Counter counter = counterOf(connection);
+                return counter == null
+                        ? connection
+                        : connection.toBuilder().set(SOCKET, counter.socket).build();
+            }
+        });
+    }
+
+    private @Nullable Counter counterOf(Attributes connection) {
+        return open.get(new Addresses(
+                connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     }
 
     private ServerChannel listener() {
@@ -48,7 +65,7 @@ public final class ConnectionBytes implements ServerInterceptor {
         listener.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object accepted) {
-                ((Channel) accepted).pipeline().addLast(new Counter());
+                ((Channel) accepted).pipeline().addLast(new Counter((Channel) accepted));
                 context.fireChannelRead(accepted);
             }
         });
@@ -58,9 +75,7 @@ public final class ConnectionBytes implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Attributes attributes = call.getAttributes();
-        Counter counter = open.get(new Addresses(
-                attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+        Counter counter = counterOf(call.getAttributes());
         if (counter == null) {
             return next.startCall(call, headers);
         }
@@ -76,7 +91,12 @@ public final class ConnectionBytes implements ServerInterceptor {
     private final class Counter extends ChannelInboundHandlerAdapter {
 
         private final AtomicLong bytes = new AtomicLong();
+        private final Channel socket;
         private @Nullable Addresses addresses;
+
+        Counter(Channel socket) {
+            this.socket = socket;
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {

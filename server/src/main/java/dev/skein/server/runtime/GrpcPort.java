@@ -108,7 +108,7 @@ public final class GrpcPort implements AutoCloseable {
                 services.stream().map(MalformedRequests::refusedBy).toList(),
                 loops,
                 loops.io(),
-                protection.andThen(fairness).andThen(new ConnectionBytes()::install));
+                fairness.andThen(new ConnectionBytes()::install).andThen(protection));
     }
 
     /**

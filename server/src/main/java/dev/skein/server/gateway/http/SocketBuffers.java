@@ -2,7 +2,6 @@ package dev.skein.server.gateway.http;
 
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.UserBuffers;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,8 +23,7 @@ public final class SocketBuffers extends ChannelDuplexHandler {
     private final Channel connection;
     private final UserBuffers buffers;
     private LongSupplier share = () -> Caller.SERVICE_SHARE;
-    private boolean countsMessages;
-    private long incompleteBytes;
+    private LongSupplier incomplete = () -> 0;
     private long heldBytes;
     private long chargedShare = Caller.SERVICE_SHARE;
     private long chargedBytes;
@@ -46,15 +44,9 @@ public final class SocketBuffers extends ChannelDuplexHandler {
         share = user;
     }
 
-    /** A WebSocket has received a whole message. From then on, the bytes of an incomplete one count. */
-    public void messageReceived() {
-        countsMessages = true;
-        incompleteBytes = 0;
-    }
-
-    /** So many of the received bytes are not part of a message. */
-    public void skipped(int bytes) {
-        incompleteBytes = Math.max(0, incompleteBytes - bytes);
+    /** Sets what tells the memory of an incomplete message. */
+    public void countReceived(LongSupplier incompleteBytes) {
+        incomplete = incompleteBytes;
     }
 
     /** So many bytes of replies now wait outside the pipeline. */
@@ -67,9 +59,8 @@ public final class SocketBuffers extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        incompleteBytes += countsMessages && message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         context.fireChannelRead(message);
-        if (incompleteBytes > 0) {
+        if (incomplete.getAsLong() > 0) {
             recount();
         }
     }
@@ -89,7 +80,7 @@ public final class SocketBuffers extends ChannelDuplexHandler {
     private void recount() {
         ChannelOutboundBuffer queue = connection.unsafe().outboundBuffer();
         boolean closed = queue == null || !connection.isActive();
-        long bytes = closed ? 0 : queue.totalPendingWriteBytes() + heldBytes + incompleteBytes;
+        long bytes = closed ? 0 : queue.totalPendingWriteBytes() + heldBytes + incomplete.getAsLong();
         if (bytes != chargedBytes) {
             charge(bytes);
         }

@@ -3,6 +3,7 @@ package dev.skein.server.gateway.transport;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.RequestDeadline;
+import dev.skein.server.gateway.http.SocketBuffers;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -14,7 +15,6 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
-import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
@@ -127,9 +127,9 @@ public final class EdgeUpgrade {
             WebSocketTransport transport,
             ClientRequest opening,
             Optional<byte[]> first) {
-        context.pipeline()
-                .addLast("frames", new WebSocketFrameAggregator(EdgeLimits.SUBSCRIBES_BYTES_MAX))
-                .addLast("session", transport);
+        MessageAssembly messages = new MessageAssembly();
+        SocketBuffers.of(context.channel()).ifPresent(buffers -> buffers.countReceived(messages::heldBytes));
+        context.pipeline().addLast("frames", messages).addLast("session", transport);
         context.pipeline().remove(RequestDeadline.class);
         context.pipeline().remove(context.handler());
         sessions.open(transport, opening)

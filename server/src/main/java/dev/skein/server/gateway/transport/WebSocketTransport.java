@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.transport;
 
 import dev.skein.core.TimeSource;
+import dev.skein.server.gateway.http.SocketBuffers;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
@@ -61,6 +62,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     void attach(EdgeSession opened) {
         session = opened;
+        SocketBuffers.of(connection).ifPresent(buffers -> buffers.chargeTo(opened::share));
         reads.handOver(new SlicedReads.Session() {
             @Override
             public boolean runInSlice(Runnable work) {

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -57,14 +58,13 @@ class SocketBuffersTest {
     @Test
     void anIncompleteMessageCountsUntilItIsWhole() {
         Client client = new Client(EVE);
-        client.counter.messageReceived();
+        AtomicLong incomplete = new AtomicLong(3_000);
+        client.counter.countReceived(incomplete::get);
 
-        client.writeInbound(Unpooled.wrappedBuffer(new byte[1_000]));
-        client.counter.skipped(10);
-        client.writeInbound(Unpooled.wrappedBuffer(new byte[2_000]));
-        assertEquals(2_990, buffers.total());
+        client.writeInbound(Unpooled.wrappedBuffer(new byte[1]));
+        assertEquals(3_000, buffers.total());
 
-        client.counter.messageReceived();
+        incomplete.set(0);
         client.flush();
         assertEquals(0, buffers.total());
     }
