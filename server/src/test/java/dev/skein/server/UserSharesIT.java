@@ -3,19 +3,25 @@ package dev.skein.server;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.client.v1.PublishResponse;
 import dev.skein.router.routes.RouteWatches;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,6 +38,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -111,8 +118,6 @@ class UserSharesIT {
                 .addChannelsBuilder()
                 .addMessagesBuilder()
                 .setPayload(ByteString.copyFrom(new byte[3 << 20]));
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), EVE);
         long budget = Runtime.getRuntime().maxMemory() / 4;
         List<Status> ended = new CopyOnWriteArrayList<>();
 
@@ -127,7 +132,7 @@ class UserSharesIT {
                             ended.add(status);
                         }
                     },
-                    headers);
+                    headersOfEve());
             call.sendMessage(large.build());
             // A unary call flushes only at its end, but another call flushes the connection.
             finished(new AccessProbe.Rpc(connection(), cluster.methods.get("Routing/Probe"), BOB).send(""));
@@ -159,6 +164,37 @@ class UserSharesIT {
         }
 
         assertTrue(describe(BOB).has("<end>OK"));
+    }
+
+    @Test
+    void aRequestThatWouldDecodeToMillionsOfObjectsIsRefusedBeforeThat() {
+        PublishRequest.Builder request = PublishRequest.newBuilder();
+        request.getPublishBuilder()
+                .getSectionBuilder()
+                .addChannelsBuilder()
+                .setChannel("chat:room")
+                .addAllMessages(Collections.nCopies(2_000_000, MessageBody.getDefaultInstance()));
+
+        StatusRuntimeException refused =
+                assertThrows(StatusRuntimeException.class, () -> MessagingGrpc.newBlockingStub(asEve())
+                        .withCompression("gzip")
+                        .publish(request.build()));
+
+        assertTrue(refused.getMessage().contains("incomplete requests"), refused::getMessage);
+    }
+
+    @Test
+    void publishesThatWaitForAHookLeaveMemoryForOthers() {
+        String frame = AccessCluster.publishing("hooked:room", LARGE).replaceFirst("\\{", "{request_id: %d ");
+        Runnable more = () -> {
+            AccessProbe session = open("Messaging/Session", "hello {version: 1}");
+            IntStream.range(1, 60).forEach(id -> session.send(frame.formatted(id)));
+        };
+        String publish = AccessCluster.publishing("chat:shared", "a".repeat(MESSAGE_BYTES + 2_000));
+
+        repeatUntil(more, 1, () -> cluster.storage.rpc("Messaging/Publish", EVE, publish), "bytes of this user");
+
+        assertTrue(finished(bob("Messaging/Publish", publish)).has("<end>OK"));
     }
 
     @Test
@@ -200,10 +236,13 @@ class UserSharesIT {
 
     @Test
     void unansweredPublishesAreShared() {
-        Runnable more = () -> open("Messaging/Publish", AccessCluster.publishing("hooked:room", "1"));
+        // They outlast this test, so they have a user of their own.
+        String max = AccessCluster.token("users", "max", AccessCluster.caps());
+        Runnable more = () -> new AccessProbe.Rpc(connection(), cluster.methods.get("Messaging/Publish"), max)
+                .send(AccessCluster.publishing("hooked:room", "1"));
         String publish = AccessCluster.publishing("chat:room", "1");
 
-        repeatUntil(more, 500, () -> cluster.storage.rpc("Messaging/Publish", EVE, publish), "publishes of this user");
+        repeatUntil(more, 500, () -> cluster.storage.rpc("Messaging/Publish", max, publish), "publishes of this user");
 
         assertTrue(finished(bob("Messaging/Publish", publish)).has("<end>OK"));
     }
@@ -293,6 +332,16 @@ class UserSharesIT {
     /** A call of the first user, which reads only when the test does. */
     private AccessProbe open(String method, String request) {
         return new AccessProbe.Rpc(connection(), cluster.methods.get(method), EVE).send(request);
+    }
+
+    private Channel asEve() {
+        return ClientInterceptors.intercept(connection(), MetadataUtils.newAttachHeadersInterceptor(headersOfEve()));
+    }
+
+    private static Metadata headersOfEve() {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), EVE);
+        return headers;
     }
 
     private ManagedChannel connection() {

@@ -27,6 +27,7 @@ final class BufferedCall<Q, A> extends EndableCall<Q, A> implements CallBytes.Li
     private final Object counts = new Object();
 
     private long requestBytes;
+    private long decodedBytes;
     private long unreadBytes;
     private long chargedBytes;
     private boolean released;
@@ -85,6 +86,41 @@ final class BufferedCall<Q, A> extends EndableCall<Q, A> implements CallBytes.Li
     }
 
     @Override
+    public boolean limitsDecoding() {
+        return true;
+    }
+
+    /** Compression and many small fields make a request far larger than it was on the wire. */
+    @Override
+    public boolean admitDecoded(long bytes) {
+        boolean grown;
+        synchronized (counts) {
+            decodedBytes += bytes;
+            grown = charge();
+        }
+        Error refusal = grown ? buffers.refusal(share) : null;
+        if (refusal != null) {
+            end(refusal);
+            forgetDecoded();
+        }
+        return refusal == null && !isCancelled();
+    }
+
+    /** A stream's handler asks for more requests when it is done with the earlier ones. */
+    @Override
+    public void request(int requests) {
+        forgetDecoded();
+        super.request(requests);
+    }
+
+    private void forgetDecoded() {
+        synchronized (counts) {
+            decodedBytes = 0;
+            charge();
+        }
+    }
+
+    @Override
     public synchronized void sendMessage(A message) {
         drained();
         Error refusal = getMethodDescriptor().getType().serverSendsOneMessage() ? null : buffers.refusal(share);
@@ -123,7 +159,8 @@ final class BufferedCall<Q, A> extends EndableCall<Q, A> implements CallBytes.Li
 
     /** Returns whether the charge has grown. */
     private boolean charge() {
-        long bytes = released ? 0 : ((requestBytes + unreadBytes) / UNIT_BYTES + 1) * UNIT_BYTES;
+        long bytes =
+                released ? 0 : ((Math.max(requestBytes, decodedBytes) + unreadBytes) / UNIT_BYTES + 1) * UNIT_BYTES;
         long more = bytes - chargedBytes;
         chargedBytes = bytes;
         buffers.add(share, more);

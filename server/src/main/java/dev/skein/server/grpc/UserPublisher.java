@@ -20,6 +20,7 @@ import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.server.runtime.rpc.DecodedSize;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -79,9 +80,9 @@ final class UserPublisher {
     void close() {
         hooks.close();
         publisher.close();
-        waiting.clear();
-        parts.unanswered().giveBack(waitingBytes);
-        waitingBytes = 0;
+        while (!waiting.isEmpty()) {
+            dequeue();
+        }
     }
 
     private void enqueue(Waiting publish) {
@@ -98,17 +99,25 @@ final class UserPublisher {
                             "only payloads and ids, because the publish hook sees nothing else"),
                     publish.reply);
         } else if (waiting.size() >= Limits.PUBLISHES_IN_FLIGHT_MAX
-                || waitingBytes + publish.bytes > Limits.PUBLISH_BYTES_IN_FLIGHT_MAX
-                || !parts.unanswered().take(publish.bytes)) {
+                || waitingBytes + publish.bytes > Limits.PUBLISH_BYTES_IN_FLIGHT_MAX) {
             refuse(
                     Errors.overloaded("too many publishes wait for the publish hook; retry after a pause"),
                     publish.reply);
         } else {
-            waitingBytes += publish.bytes;
-            waiting.add(publish);
-            if (waiting.size() == 1) {
-                next();
-            }
+            hold(publish);
+        }
+    }
+
+    private void hold(Waiting publish) {
+        Error refusal = parts.shares().hold(publish.permit.writer().share(), publish.bytes);
+        if (refusal != null) {
+            refuse(refusal, publish.reply);
+            return;
+        }
+        waitingBytes += publish.bytes;
+        waiting.add(publish);
+        if (waiting.size() == 1) {
+            next();
         }
     }
 
@@ -163,7 +172,7 @@ final class UserPublisher {
     private Waiting dequeue() {
         Waiting first = waiting.remove();
         waitingBytes -= first.bytes;
-        parts.unanswered().giveBack(first.bytes);
+        parts.shares().giveBack(first.permit.writer().share(), first.bytes);
         return first;
     }
 
@@ -197,7 +206,9 @@ final class UserPublisher {
     private final class Waiting {
         final PublishPermit permit;
         final Section.Builder section;
-        final int bytes;
+        /** Of its decoded section. */
+        final long bytes;
+
         final int timeoutMs;
         final Consumer<PublishOutcome> reply;
         final long deadlineNanos;
@@ -212,7 +223,8 @@ final class UserPublisher {
                 throws InvalidProtocolBufferException {
             this.permit = permit;
             this.section = Section.parseFrom(permit.section().bytes()).toBuilder();
-            this.bytes = permit.section().size();
+            this.bytes = DecodedSize.of(
+                    permit.section().bytes().newCodedInput(), permit.section().size(), Section.getDescriptor());
             this.reply = reply;
             this.timeoutMs = timeoutMs;
             this.deadlineNanos = parts.time().nanoTime()

@@ -3,6 +3,7 @@ package dev.skein.server.runtime;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a call's handler of the bytes of its messages, also while a request is incomplete. gRPC reports whole HTTP/2
@@ -28,6 +29,16 @@ public final class CallBytes extends ServerStreamTracer {
         /** The bytes since the last time were a whole request. */
         default void requestComplete() {}
 
+        /** Whether {@link #admitDecoded} is to be asked. */
+        default boolean limitsDecoding() {
+            return false;
+        }
+
+        /** A request is about to take so much heap. Returns false if the call has been ended for it. */
+        default boolean admitDecoded(long bytes) {
+            return true;
+        }
+
         /** A response was queued. Runs on the sender's thread. */
         default void queued(long bytes) {}
     }
@@ -42,6 +53,12 @@ public final class CallBytes extends ServerStreamTracer {
         if (ofCall != null) {
             ofCall.listener = listener;
         }
+    }
+
+    /** The listener of the present call if it limits decoding, or null. For marshallers. */
+    public static @Nullable Listener decodingLimit() {
+        CallBytes ofCall = OF_CALL.get();
+        return ofCall != null && ofCall.listener.limitsDecoding() ? ofCall.listener : null;
     }
 
     @Override

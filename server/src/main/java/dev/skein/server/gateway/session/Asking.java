@@ -420,6 +420,11 @@ final class Asking {
         return inFlight == 0;
     }
 
+    /** Of the payloads of unanswered commands. */
+    long heldBytes() {
+        return publishBytes;
+    }
+
     /** Whether only reads are unanswered. */
     boolean writesNothing() {
         return inFlight == reading;

@@ -46,6 +46,10 @@ final class CommandOrder {
         return count <= EdgeLimits.COMMANDS_IN_FLIGHT_MAX && bytes <= EdgeLimits.WAITING_BYTES_MAX;
     }
 
+    int heldBytes() {
+        return bytes;
+    }
+
     /** The channel's subscribe was answered. The held commands run in later steps, not inside that call. */
     void answered(String channel) {
         if (held.containsKey(channel)) {

@@ -131,6 +131,11 @@ public final class EdgeSession implements Live {
         }
 
         @Override
+        public long heldBytes() {
+            return (long) earlyBytes + order.heldBytes() + asking.heldBytes();
+        }
+
+        @Override
         public void handle(Command command) {
             heard();
             EdgeSession.this.handle(command);
@@ -318,6 +323,7 @@ public final class EdgeSession implements Live {
                     heard();
                     readyNanos = now;
                 }
+                commands.tick();
                 tickTransport(now);
                 tickPing(now);
                 credential.tick(now);
@@ -559,6 +565,7 @@ public final class EdgeSession implements Live {
         // The client has sent these before it could know of the refusal.
         commands.dropWaiting();
         early.clear();
+        earlyBytes = 0;
         served.close();
         channels.closeAll();
         if (client.codec().isOneWay()) {

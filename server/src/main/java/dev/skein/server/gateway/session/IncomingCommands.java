@@ -39,6 +39,9 @@ final class IncomingCommands {
 
         void handle(Command command);
 
+        /** The bytes of handled commands that it still holds. They count towards the user's limit. */
+        long heldBytes();
+
         void close(Farewell farewell);
     }
 
@@ -85,6 +88,13 @@ final class IncomingCommands {
     boolean backlogged(int bytes) {
         undecodedBytes += bytes;
         return limit();
+    }
+
+    /** Releases the charge for commands that have been answered since the last step. */
+    void tick() {
+        if (chargedBytes > 0) {
+            limit();
+        }
     }
 
     boolean isIdle() {
@@ -192,7 +202,8 @@ final class IncomingCommands {
             chargedBytes = 0;
         }
         long bytes = (long) frameBytes + undecodedBytes;
-        long more = chargedShare == Caller.SERVICE_SHARE ? 0 : bytes - chargedBytes;
+        long more =
+                chargedShare == Caller.SERVICE_SHARE ? 0 : bytes + (closed ? 0 : session.heldBytes()) - chargedBytes;
         chargedBytes += more;
         boolean within = backlogs.add(chargedShare, more) && bytes <= EdgeLimits.BACKLOG_BYTES_MAX;
         if (!within && !closed) {

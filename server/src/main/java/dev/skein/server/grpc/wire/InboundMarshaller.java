@@ -1,12 +1,17 @@
 package dev.skein.server.grpc.wire;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Publish;
 import dev.skein.server.grpc.wire.Inbound.Framed;
 import dev.skein.server.grpc.wire.Inbound.Malformed;
 import dev.skein.server.grpc.wire.Inbound.Publishing;
+import dev.skein.server.runtime.CallBytes;
+import dev.skein.server.runtime.rpc.DecodedSize;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
@@ -15,6 +20,7 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,12 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
     private static final int TIMEOUT = numberTag(Publish.TIMEOUT_MS_FIELD_NUMBER);
     private static final int SHARDS = numberTag(Publish.SHARDS_FIELD_NUMBER);
 
+    /** A session keeps parts of its frames. Only messages need their unknown fields. */
+    private static final Parser<ClientFrame> KNOWN_FIELDS = DiscardUnknownFieldsParser.wrap(ClientFrame.parser());
+
+    /** Its call has ended, so no session gets it. */
+    private static final Inbound REFUSED = new Malformed("beyond the user's memory");
+
     @Override
     public InputStream stream(Inbound frame) {
         throw new UnsupportedOperationException("a server sends no client frames");
@@ -43,13 +55,19 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
         } catch (IOException | StatusRuntimeException undecompressed) {
             return new Malformed(String.valueOf(undecompressed.getMessage()));
         }
-        return parse(bytes);
+        // A compressed frame is held in its full size until its session handles it.
+        return stream instanceof KnownLength || isAdmitted(() -> bytes.length) ? parse(bytes) : REFUSED;
+    }
+
+    private static boolean isAdmitted(LongSupplier decodedBytes) {
+        CallBytes.Listener limit = CallBytes.decodingLimit();
+        return limit == null || limit.admitDecoded(decodedBytes.getAsLong());
     }
 
     static Inbound parse(byte[] bytes) {
         try {
             Inbound publishing = publishing(bytes);
-            return publishing != null ? publishing : framed(ClientFrame.parseFrom(bytes));
+            return publishing != null ? publishing : decode(bytes);
         } catch (InvalidProtocolBufferException malformed) {
             return new Malformed(String.valueOf(malformed.getMessage()));
         }
@@ -64,11 +82,16 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
         return bytes;
     }
 
-    private static Inbound framed(ClientFrame frame) throws InvalidProtocolBufferException {
+    private static Inbound decode(byte[] bytes) throws InvalidProtocolBufferException {
+        if (!isAdmitted(
+                () -> DecodedSize.of(CodedInputStream.newInstance(bytes), bytes.length, ClientFrame.getDescriptor()))) {
+            return REFUSED;
+        }
+        ClientFrame frame = KNOWN_FIELDS.parseFrom(bytes);
         if (!frame.hasPublish()) {
             return new Framed(frame);
         }
-        Publish publish = frame.getPublish();
+        Publish publish = ClientFrame.parseFrom(bytes).getPublish();
         SectionView section = SectionView.of(publish.getSection().toByteString());
         return new Publishing(publish.getRequestId(), section, publish.getTimeoutMs(), publish.getShards());
     }

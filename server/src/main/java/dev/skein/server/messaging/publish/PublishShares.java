@@ -47,10 +47,9 @@ public final class PublishShares {
 
     /** Counts a user's publish until it is released. Returns null, or why not. */
     synchronized @Nullable Error take(long share, CheckedPublish publish) {
-        long ofUser = bytesByUser.getOrDefault(share, 0L) + publish.bytes();
-        long userMax = HELD_PER_FREE * (node.max() - node.taken());
-        if (ofUser > userMax) {
-            return refusal("bytes", ofUser, userMax + " while this node is so full");
+        Error tooMuch = refusal(share, publish.bytes());
+        if (tooMuch != null) {
+            return tooMuch;
         }
         Held held = byLane.computeIfAbsent(new Lane(share, publish.shard()), first -> new Held());
         if (held.publishes == PUBLISHES_MAX) {
@@ -61,7 +60,7 @@ public final class PublishShares {
         }
         held.publishes++;
         held.bytes += publish.bytes();
-        bytesByUser.put(share, ofUser);
+        add(share, publish.bytes());
         return null;
     }
 
@@ -74,7 +73,39 @@ public final class PublishShares {
             held.bytes -= publish.bytes();
             return --held.publishes == 0 ? null : held;
         });
-        bytesByUser.computeIfPresent(share, (user, bytes) -> bytes == publish.bytes() ? null : bytes - publish.bytes());
+        add(share, -publish.bytes());
+    }
+
+    /** Takes bytes of the node's budget for a publish that waits for a hook. Returns null, or why not. */
+    public synchronized @Nullable Error hold(long share, long bytes) {
+        if (!node.take(bytes)) {
+            return Errors.overloaded(
+                    Checks.text("publish bytes", bytes, "at most " + node.max() + " unanswered on the node"));
+        }
+        Error tooMuch = refusal(share, bytes);
+        if (tooMuch == null) {
+            add(share, bytes);
+        } else {
+            node.giveBack(bytes);
+        }
+        return tooMuch;
+    }
+
+    /** Undoes {@link #hold}. */
+    public synchronized void giveBack(long share, long bytes) {
+        node.giveBack(bytes);
+        add(share, -bytes);
+    }
+
+    private void add(long share, long bytes) {
+        bytesByUser.merge(share, bytes, (held, more) -> held + more == 0 ? null : held + more);
+    }
+
+    /** For bytes that have been taken of the node's budget. */
+    private @Nullable Error refusal(long share, long bytes) {
+        long ofUser = bytesByUser.getOrDefault(share, 0L) + bytes;
+        long userMax = HELD_PER_FREE * (node.max() - node.taken());
+        return ofUser > userMax ? refusal("bytes", ofUser, userMax + " while this node is so full") : null;
     }
 
     private static Error refusal(String what, long amount, String max) {

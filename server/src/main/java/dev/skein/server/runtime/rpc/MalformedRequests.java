@@ -1,8 +1,11 @@
 package dev.skein.server.runtime.rpc;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.runtime.CallBytes;
 import dev.skein.wire.Errors;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.MethodDescriptor;
@@ -13,6 +16,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
@@ -46,8 +51,7 @@ public final class MalformedRequests {
         }
         Q malformed =
                 parser.getMessageClass().cast(prototype.newBuilderForType().buildPartial());
-        Parser<Q> lenient =
-                new Parser<>(parser, malformed, prototype.getDescriptorForType().getFullName());
+        Parser<Q> lenient = new Parser<>(parser, malformed, prototype.getDescriptorForType());
         ServerCallHandler<Q, A> handler = (call, headers) -> {
             EndableCall<Q, A> refusable = new EndableCall<>(call);
             return new Listener<>(method.getServerCallHandler().startCall(refusable, headers), refusable, lenient);
@@ -59,7 +63,7 @@ public final class MalformedRequests {
     }
 
     /** @param malformed an instance that stands for every request that cannot be parsed */
-    private record Parser<Q>(Marshaller<Q> strict, Q malformed, String type) implements Marshaller<Q> {
+    private record Parser<Q>(Marshaller<Q> strict, Q malformed, Descriptor type) implements Marshaller<Q> {
 
         @Override
         public InputStream stream(Q request) {
@@ -69,8 +73,15 @@ public final class MalformedRequests {
         @Override
         public Q parse(InputStream bytes) {
             try {
-                return strict.parse(bytes);
-            } catch (RuntimeException unreadable) {
+                CallBytes.Listener limit = CallBytes.decodingLimit();
+                if (limit == null) {
+                    return strict.parse(bytes);
+                }
+                byte[] request = bytes.readAllBytes();
+                return limit.admitDecoded(DecodedSize.of(CodedInputStream.newInstance(request), request.length, type))
+                        ? strict.parse(new ByteArrayInputStream(request))
+                        : malformed;
+            } catch (IOException | RuntimeException unreadable) {
                 // Decompression happens while parsing, and its failures come in several types.
                 return malformed;
             }
@@ -91,7 +102,7 @@ public final class MalformedRequests {
         @SuppressWarnings("ReferenceEquality") // a valid request may be empty too
         public void onMessage(Q request) {
             if (request == parser.malformed) {
-                String expected = "a " + parser.type + " whose strings are UTF-8, within the size limit";
+                String expected = "a " + parser.type.getFullName() + " whose strings are UTF-8, within the size limit";
                 call.end(Errors.of(Reason.REASON_INVALID_ARGUMENT, Checks.text("request", "malformed", expected)));
             } else {
                 super.onMessage(request);

@@ -30,6 +30,7 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     private final List<Integer> handled = new ArrayList<>();
     private final List<Farewell> farewells = new ArrayList<>();
     private boolean paused;
+    private long heldBytes;
 
     @Test
     void commandsRunOneAtATimeAndInOrder() {
@@ -149,6 +150,20 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     }
 
     @Test
+    void unansweredCommandsCountForTheUserUntilATickAfterTheirAnswers() {
+        receive("{\"id\":1}");
+        heldBytes = 100_000;
+        slices.run();
+        assertTrue(backlogs.add(EVE, EdgeLimits.USER_BACKLOG_BYTES_MAX - 100_000));
+        assertFalse(backlogs.add(EVE, 1));
+
+        heldBytes = 0;
+        commands.tick();
+
+        assertTrue(backlogs.add(EVE, 99_999));
+    }
+
+    @Test
     void theEndOfTheConnectionWaitsForItsCommands() {
         assertTrue(commands.isIdle());
         receive("{\"id\":1}\n{\"id\":2}");
@@ -214,6 +229,11 @@ class IncomingCommandsTest implements Transport, IncomingCommands.Session {
     @Override
     public boolean isReady() {
         return true;
+    }
+
+    @Override
+    public long heldBytes() {
+        return heldBytes;
     }
 
     @Override
