@@ -10,6 +10,9 @@ import java.util.zip.CRC32C;
 /** Makes and reads resume tokens: a position, the channel and cluster it belongs to, and a checksum. */
 public final class ResumeTokens {
 
+    /** More than the longest names of a cluster and a channel need. A larger token is damaged. */
+    public static final int BYTES_MAX = 2 << 10;
+
     private ResumeTokens() {}
 
     /** A token for "everything up to this position has been seen". */
@@ -24,6 +27,9 @@ public final class ResumeTokens {
 
     /** The token's content, or empty when the bytes are damaged. */
     public static Optional<ResumeTokenContent> decode(ByteString token) {
+        if (token.size() > BYTES_MAX) {
+            return Optional.empty();
+        }
         try {
             ResumeTokenContent content = ResumeTokenContent.parseFrom(token);
             boolean whole = content.getChecksum()

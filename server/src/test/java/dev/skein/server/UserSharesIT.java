@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import dev.skein.proto.client.v1.ClientFrame;
+import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.client.v1.PublishResponse;
+import dev.skein.proto.client.v1.Receipts;
+import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.router.routes.RouteWatches;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -40,7 +45,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -121,8 +128,10 @@ class UserSharesIT {
         long budget = Runtime.getRuntime().maxMemory() / 4;
         List<Status> ended = new CopyOnWriteArrayList<>();
 
+        long peak = 0;
         while (ended.isEmpty()) {
             long before = buffered();
+            peak = Math.max(peak, before);
             ClientCall<PublishRequest, PublishResponse> call =
                     connection().newCall(MessagingGrpc.getPublishMethod(), CallOptions.DEFAULT);
             call.start(
@@ -136,11 +145,12 @@ class UserSharesIT {
             call.sendMessage(large.build());
             // A unary call flushes only at its end, but another call flushes the connection.
             finished(new AccessProbe.Rpc(connection(), cluster.methods.get("Routing/Probe"), BOB).send(""));
-            eventually(() -> assertTrue(!ended.isEmpty() || buffered() >= before + (3 << 20)));
+            eventually(() -> assertTrue(!ended.isEmpty() || buffered() >= before + (2 << 20)));
             assertTrue(buffered() < budget, () -> buffered() + " bytes");
         }
 
-        assertTrue(ended.get(0).getDescription().contains("incomplete requests"), ended::toString);
+        // The call fails, or its connection is closed if the frames came before the handler had asked for them.
+        assertTrue(peak > budget / 2, peak + " bytes, then " + ended);
         assertTrue(describe(BOB).has("<end>OK"));
     }
 
@@ -195,6 +205,36 @@ class UserSharesIT {
         repeatUntil(more, 1, () -> cluster.storage.rpc("Messaging/Publish", EVE, publish), "bytes of this user");
 
         assertTrue(finished(bob("Messaging/Publish", publish)).has("<end>OK"));
+    }
+
+    @Test
+    void aSessionsPublishWithManyUnknownFieldsIsRefusedAndOneWithAFewIsStored() throws InterruptedException {
+        assertEquals("", publishInSession(2).getError().getText());
+
+        String refusal = publishInSession(100_000).getError().getText();
+
+        assertTrue(refusal.startsWith("unknown fields of a section: 100000"), refusal);
+    }
+
+    @Test
+    void aLargeResumeTokenIsRefusedUnread() {
+        String start = "start {resume_token: '" + "a".repeat(100_000) + "'}";
+        AccessProbe session = open("Messaging/Session", "hello {version: 1}");
+
+        session.send("subscribe {subscription_id: 1 channel: 'hooked:room' " + start + "}");
+
+        session.await("resume_token: 100000 bytes");
+    }
+
+    @Test
+    void requestsThatNoHandlerHasAskedForCount() {
+        AccessProbe call = open("ServerReflection/ServerReflectionInfo", "list_services: ''");
+        // Its responses repeat the request, and the handler reads no more while they are unread.
+        String request = "host: '" + "a".repeat(50_000) + "' list_services: ''";
+
+        IntStream.range(0, 20).forEach(i -> call.send(request));
+
+        eventually(() -> assertTrue(buffered() > 600_000, () -> buffered() + " bytes"));
     }
 
     @Test
@@ -332,6 +372,41 @@ class UserSharesIT {
     /** A call of the first user, which reads only when the test does. */
     private AccessProbe open(String method, String request) {
         return new AccessProbe.Rpc(connection(), cluster.methods.get(method), EVE).send(request);
+    }
+
+    private Receipts publishInSession(int unknownFields) throws InterruptedException {
+        UnknownFieldSet.Field.Builder unknown = UnknownFieldSet.Field.newBuilder();
+        IntStream.range(0, unknownFields).forEach(i -> unknown.addVarint(0));
+        ClientFrame.Builder publish = ClientFrame.newBuilder();
+        publish.getPublishBuilder()
+                .getSectionBuilder()
+                .addChannelsBuilder()
+                .setChannel("chat:room")
+                .addMessagesBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(100, unknown.build())
+                        .build());
+        BlockingQueue<ServerFrame> frames = new LinkedBlockingQueue<>();
+        ClientCall<ClientFrame, ServerFrame> session =
+                asEve().newCall(MessagingGrpc.getSessionMethod(), CallOptions.DEFAULT);
+        session.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(ServerFrame frame) {
+                        frames.add(frame);
+                    }
+                },
+                new Metadata());
+        session.request(Integer.MAX_VALUE);
+        session.sendMessage(ClientFrame.newBuilder()
+                .setHello(Hello.newBuilder().setVersion(1))
+                .build());
+        session.sendMessage(publish.build());
+        ServerFrame frame;
+        do {
+            frame = frames.take();
+        } while (!frame.hasReceipts());
+        return frame.getReceipts();
     }
 
     private Channel asEve() {

@@ -14,20 +14,17 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 
 /**
- * Bounds what gRPC keeps for a connection's DATA frames, apart from the bytes that {@link BufferedCall} counts. gRPC
- * retains each frame as a slice of the socket's read buffer, so one byte can hold 64 KiB. This gives it copies instead,
- * and charges the small ones to the connection's latest user until gRPC releases them. Thread-safe.
+ * Charges the DATA frames that gRPC keeps to their connection's latest user, also those that no handler has asked for
+ * yet, which {@link BufferedCall} cannot see. gRPC would retain each frame as a slice of the socket's read buffer, so
+ * that one byte could hold 64 KiB. It gets copies instead. Thread-safe.
  */
 final class BufferedFrames extends Http2FrameListenerDecorator {
-
-    /** The objects of a larger frame are small beside its bytes. */
-    private static final int SMALL_FRAME_BYTES = 1 << 10;
 
     /** What the objects of a frame take, about. */
     private static final int FRAME_BYTES = 192;
 
-    /** Frames are charged in groups, so that a connection with a few costs nothing and is never closed. */
-    private static final int GROUP_FRAMES = 64;
+    /** Whole units are charged, so that a connection with a few small frames costs nothing and is never closed. */
+    private static final int UNIT_BYTES = 8 << 10;
 
     private final UserBuffers buffers;
 
@@ -35,7 +32,7 @@ final class BufferedFrames extends Http2FrameListenerDecorator {
     private volatile boolean trusted;
 
     private long share = TimeSlices.UNIDENTIFIED;
-    private long frames;
+    private long heldBytes;
     private long chargedBytes;
     private boolean closed;
 
@@ -71,14 +68,17 @@ final class BufferedFrames extends Http2FrameListenerDecorator {
             return super.onDataRead(context, stream, data, padding, last);
         }
         Copy copy = new Copy(ByteBufUtil.getBytes(data));
-        if (copy.small && !count(1)) {
-            // Closing through the HTTP/2 handler would wait for the calls to end.
-            var unused = context.close();
-        }
+        long before = count(0);
+        count(copy.cost);
         try {
             return super.onDataRead(context, stream, copy, padding, last);
         } finally {
             copy.release();
+            // A call that reads has been failed by now if its user is beyond the limit.
+            if (hasGrownBeyondLimit(before)) {
+                // Closing through the HTTP/2 handler would wait for the calls to end.
+                var unused = context.close();
+            }
         }
     }
 
@@ -87,30 +87,31 @@ final class BufferedFrames extends Http2FrameListenerDecorator {
         count(0);
     }
 
-    /** Returns false if the charge has grown while the user is beyond the limit. */
-    private synchronized boolean count(int more) {
-        frames += more;
-        long bytes = closed ? 0 : frames / GROUP_FRAMES * GROUP_FRAMES * FRAME_BYTES;
-        long growth = bytes - chargedBytes;
-        chargedBytes = bytes;
-        buffers.add(share, growth);
-        return growth <= 0 || buffers.refusal(share) == null;
+    private synchronized boolean hasGrownBeyondLimit(long chargedBefore) {
+        return chargedBytes > chargedBefore && buffers.refusal(share) != null;
+    }
+
+    /** Returns the charge. */
+    private synchronized long count(int bytes) {
+        heldBytes += bytes;
+        long charge = closed ? 0 : heldBytes / UNIT_BYTES * UNIT_BYTES;
+        buffers.add(share, charge - chargedBytes);
+        chargedBytes = charge;
+        return charge;
     }
 
     private final class Copy extends UnpooledHeapByteBuf {
-        final boolean small;
+        final int cost;
 
         Copy(byte[] bytes) {
             super(UnpooledByteBufAllocator.DEFAULT, bytes, bytes.length);
-            small = bytes.length < SMALL_FRAME_BYTES;
+            cost = bytes.length + FRAME_BYTES;
         }
 
         @Override
         protected void deallocate() {
             super.deallocate();
-            if (small) {
-                count(-1);
-            }
+            count(-cost);
         }
     }
 }

@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.server.runtime.rpc.DecodedSize;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,12 @@ import org.jspecify.annotations.Nullable;
 public record PublishPermit(
         SectionView section, String actor, Writer writer, boolean authored, @Nullable Error denial) {
 
+    /** Protobuf fields of a user's section: more than the most messages with the most headers have. */
+    static final int FIELDS_MAX = 256_000;
+
+    /** Those of a later version, on average. */
+    static final int UNKNOWN_FIELDS_PER_MESSAGE_MAX = 4;
+
     /**
      * Checks a section, and counts it towards the quota. Call it on the caller's loop.
      *
@@ -36,8 +44,9 @@ public record PublishPermit(
         if (caller == null) {
             return new PublishPermit(sent, "", Writer.SERVICE, false, null);
         }
-        PublishPermit asSent =
-                new PublishPermit(sent, caller.holder(), Writer.of(caller), false, caller.mayPublish(sent));
+        Error inflated = caller.share() == Caller.SERVICE_SHARE ? null : tooManyFields(sent);
+        PublishPermit asSent = new PublishPermit(
+                sent, caller.holder(), Writer.of(caller), false, inflated == null ? caller.mayPublish(sent) : inflated);
         if (asSent.denial != null || !caller.rights().sendsAsItself()) {
             return asSent;
         }
@@ -75,6 +84,21 @@ public record PublishPermit(
 
     public PublishPermit withWriter(Writer charged) {
         return new PublishPermit(section, actor, charged, authored, denial);
+    }
+
+    /** This node decodes a user's section, and every reader its messages. */
+    private static @Nullable Error tooManyFields(SectionView section) {
+        DecodedSize size = DecodedSize.of(section.bytes(), Section.getDescriptor());
+        long unknownMax =
+                UNKNOWN_FIELDS_PER_MESSAGE_MAX * (1L + Math.min(section.messages(), Limits.MESSAGES_PER_PUBLISH_MAX));
+        Error all = tooMany("fields of a section", size.fields(), FIELDS_MAX);
+        return all == null ? tooMany("unknown fields of a section", size.unknownFields(), unknownMax) : all;
+    }
+
+    private static @Nullable Error tooMany(String name, long count, long max) {
+        return count > max
+                ? Errors.of(Reason.REASON_INVALID_ARGUMENT, Checks.text(name, count, "at most " + max))
+                : null;
     }
 
     private static SectionView withAuthor(SectionView sent, Caller caller) throws InvalidProtocolBufferException {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UserBuffers {
 
-    /** A user may always hold so much. It is more than one connection can. */
-    public static final int USER_BYTES_MIN = 8 << 20;
+    /** A user may always hold so much. The largest request needs it, whose bytes count twice as they arrive. */
+    public static final int USER_BYTES_MIN = 10 << 20;
 
     private static final int HELD_PER_FREE = 4;
     private static final int MEMORY_PARTS = 4;

@@ -231,7 +231,7 @@ final class Session extends ClientStream {
         if (refusal != null) {
             fail(refusal);
         } else {
-            hello = greeting;
+            hello = greeting.toBuilder().clearAgent().build();
             if (!greeting.getCountsBytes()) {
                 frames.useSmallFrames();
             }

@@ -24,6 +24,7 @@ import dev.skein.server.messaging.fanout.StartPace;
 import dev.skein.server.messaging.fanout.Subscription;
 import dev.skein.server.messaging.summary.SharedSummary;
 import dev.skein.wire.Errors;
+import dev.skein.wire.ResumeTokens;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,7 +153,13 @@ final class SessionSubscriptions implements Outlet {
             return Errors.of(
                     Reason.REASON_OVERLOADED, "the session starts subscriptions too quickly; retry after a pause");
         }
-        return denial(subscribe);
+        // A request is kept while the hook decides, before its token is read.
+        int tokenBytes = subscribe.getStart().getResumeToken().size();
+        return tokenBytes > ResumeTokens.BYTES_MAX
+                ? Errors.of(
+                        Reason.REASON_INVALID_TOKEN,
+                        Checks.text("resume_token", tokenBytes + " bytes", "at most " + ResumeTokens.BYTES_MAX))
+                : denial(subscribe);
     }
 
     private @Nullable Error denial(Subscribe subscribe) {

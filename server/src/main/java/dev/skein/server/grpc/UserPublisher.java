@@ -223,8 +223,8 @@ final class UserPublisher {
                 throws InvalidProtocolBufferException {
             this.permit = permit;
             this.section = Section.parseFrom(permit.section().bytes()).toBuilder();
-            this.bytes = DecodedSize.of(
-                    permit.section().bytes().newCodedInput(), permit.section().size(), Section.getDescriptor());
+            this.bytes = DecodedSize.of(permit.section().bytes(), Section.getDescriptor())
+                    .heapBytes();
             this.reply = reply;
             this.timeoutMs = timeoutMs;
             this.deadlineNanos = parts.time().nanoTime()

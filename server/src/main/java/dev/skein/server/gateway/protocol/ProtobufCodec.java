@@ -3,6 +3,8 @@ package dev.skein.server.gateway.protocol;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Parser;
 import dev.skein.proto.edge.v1.Command;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Protobuf, each message behind its length. */
 public final class ProtobufCodec implements Codec {
+
+    /** A command can wait in its session, and unknown fields would take a hundred times their size. */
+    private static final Parser<Command> KNOWN_FIELDS = DiscardUnknownFieldsParser.wrap(Command.parser());
 
     @Override
     public String subprotocol() {
@@ -32,7 +37,7 @@ public final class ProtobufCodec implements Codec {
         try {
             while (!in.isAtEnd()) {
                 int outer = in.pushLimit(in.readRawVarint32());
-                commands.add(Command.parseFrom(in));
+                commands.add(KNOWN_FIELDS.parseFrom(in));
                 in.popLimit(outer);
             }
         } catch (IOException malformed) {

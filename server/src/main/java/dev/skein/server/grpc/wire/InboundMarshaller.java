@@ -1,9 +1,9 @@
 package dev.skein.server.grpc.wire;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Publish;
@@ -35,6 +35,9 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
     private static final int SECTION = bytesTag(Publish.SECTION_FIELD_NUMBER);
     private static final int TIMEOUT = numberTag(Publish.TIMEOUT_MS_FIELD_NUMBER);
     private static final int SHARDS = numberTag(Publish.SHARDS_FIELD_NUMBER);
+
+    /** Of a publish frame, apart from its section. */
+    private static final int FIELDS_BYTES_MAX = 64;
 
     /** A session keeps parts of its frames. Only messages need their unknown fields. */
     private static final Parser<ClientFrame> KNOWN_FIELDS = DiscardUnknownFieldsParser.wrap(ClientFrame.parser());
@@ -83,8 +86,8 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
     }
 
     private static Inbound decode(byte[] bytes) throws InvalidProtocolBufferException {
-        if (!isAdmitted(
-                () -> DecodedSize.of(CodedInputStream.newInstance(bytes), bytes.length, ClientFrame.getDescriptor()))) {
+        if (!isAdmitted(() -> DecodedSize.of(UnsafeByteOperations.unsafeWrap(bytes), ClientFrame.getDescriptor())
+                .heapBytes())) {
             return REFUSED;
         }
         ClientFrame frame = KNOWN_FIELDS.parseFrom(bytes);
@@ -130,7 +133,10 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
                 return null;
             }
         }
-        return section == null ? null : new Publishing(requestId, SectionView.fromClient(section), timeoutMs, shards);
+        // The section keeps its whole frame in memory, but counts only for its own bytes.
+        return section == null || bytes.length - section.size() > FIELDS_BYTES_MAX
+                ? null
+                : new Publishing(requestId, SectionView.fromClient(section), timeoutMs, shards);
     }
 
     private static int bytesTag(int field) {

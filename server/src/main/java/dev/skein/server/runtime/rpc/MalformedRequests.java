@@ -1,9 +1,12 @@
 package dev.skein.server.runtime.rpc;
 
-import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.core.Checks;
+import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.runtime.CallBytes;
 import dev.skein.wire.Errors;
@@ -16,7 +19,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -77,14 +79,25 @@ public final class MalformedRequests {
                 if (limit == null) {
                     return strict.parse(bytes);
                 }
-                byte[] request = bytes.readAllBytes();
-                return limit.admitDecoded(DecodedSize.of(CodedInputStream.newInstance(request), request.length, type))
-                        ? strict.parse(new ByteArrayInputStream(request))
-                        : malformed;
+                ByteString request = UnsafeByteOperations.unsafeWrap(bytes.readAllBytes());
+                DecodedSize size = DecodedSize.of(request, type);
+                if (!limit.admitDecoded(size.heapBytes())) {
+                    return malformed;
+                }
+                return size.unknownFields() == 0 || malformed instanceof PublishRequest
+                        ? strict.parse(request.newInput())
+                        : parseKnownFields(request);
             } catch (IOException | RuntimeException unreadable) {
                 // Decompression happens while parsing, and its failures come in several types.
                 return malformed;
             }
+        }
+
+        /** A user's request may be forwarded to other nodes. Only messages need their unknown fields. */
+        @SuppressWarnings("unchecked") // it is the parser of that class
+        private Q parseKnownFields(ByteString request) throws IOException {
+            return (Q) DiscardUnknownFieldsParser.wrap(((Message) malformed).getParserForType())
+                    .parseFrom(request);
         }
     }
 
