@@ -99,12 +99,14 @@ public final class Caller implements UserStreams.Stream {
             return SERVICE_SHARE;
         }
         if (share == SERVICE_SHARE) {
-            long hash = user().isEmpty()
-                    ? (long) System.identityHashCode(connection) << 1
-                    : Hashing.sha256().hashString(user(), UTF_8).asLong();
-            share = hash | 1;
+            share = user().isEmpty() ? ((long) System.identityHashCode(connection) << 1) | 1 : shareOfUser(user());
         }
         return share;
+    }
+
+    /** The {@link #share} of a user with this name. */
+    public static long shareOfUser(String user) {
+        return Hashing.sha256().hashString(user, UTF_8).asLong() | 1;
     }
 
     /** Without access control there is no caller, and every client is a service. */

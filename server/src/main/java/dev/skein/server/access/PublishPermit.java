@@ -14,6 +14,7 @@ import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.server.runtime.rpc.DecodedSize;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,9 @@ public record PublishPermit(
 
     /** Those of a later version, on average. */
     static final int UNKNOWN_FIELDS_PER_MESSAGE_MAX = 4;
+
+    /** No size limit of a message covers them. It is more than a channel's longest name needs. */
+    private static final int ENVELOPE_BYTES_PER_MESSAGE_MAX = 512;
 
     /**
      * Checks a section, and counts it towards the quota. Call it on the caller's loop.
@@ -91,8 +95,15 @@ public record PublishPermit(
         DecodedSize size = DecodedSize.of(section.bytes(), Section.getDescriptor());
         long unknownMax =
                 UNKNOWN_FIELDS_PER_MESSAGE_MAX * (1L + Math.min(section.messages(), Limits.MESSAGES_PER_PUBLISH_MAX));
-        Error all = tooMany("fields of a section", size.fields(), FIELDS_MAX);
-        return all == null ? tooMany("unknown fields of a section", size.unknownFields(), unknownMax) : all;
+        long messageBytes = IntStream.range(0, section.messages())
+                .mapToLong(section::messageBytes)
+                .sum();
+        long envelopeMax = ENVELOPE_BYTES_PER_MESSAGE_MAX * (1L + section.messages());
+        Error error = tooMany("fields of a section", size.fields(), FIELDS_MAX);
+        error = error == null ? tooMany("unknown fields of a section", size.unknownFields(), unknownMax) : error;
+        return error == null
+                ? tooMany("bytes of a section outside its messages", section.size() - messageBytes, envelopeMax)
+                : error;
     }
 
     private static @Nullable Error tooMany(String name, long count, long max) {

@@ -271,8 +271,10 @@ public final class ClientHooks {
         byte[] body = Codecs.JSON.write(request.build());
         return call.sharesLimit
                 ? hooks.readQueues.submit(
-                        request.getUser(), client.hashCode() + reads++, () -> call.hook.call(headers, body))
-                : call.hook.call(headers, body);
+                        request.getUser(),
+                        client.hashCode() + reads++,
+                        () -> call.hook.call(request.getUser(), headers, body))
+                : call.hook.call(request.getUser(), headers, body);
     }
 
     /** From the least trusted source to the most trusted, which wins. */

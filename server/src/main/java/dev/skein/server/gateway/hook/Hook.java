@@ -8,16 +8,17 @@ import dev.skein.core.TimeSource;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Printable;
 import dev.skein.core.text.Sizes;
+import dev.skein.server.access.Caller;
 import dev.skein.server.config.HookConfig;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.messaging.session.FairShares;
+import dev.skein.server.messaging.source.FairQueue;
 import dev.skein.server.runtime.outbound.BackendClient;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,9 +30,12 @@ import org.slf4j.LoggerFactory;
 /**
  * One configured endpoint, with its limit on requests in flight and the queue behind it. Thread-safe.
  *
- * <p>The queue needs no timer. All calls have the same timeout, so the calls in flight end before the deadline of any
- * call that waits. A call that has waited for half of its timeout is refused without a request: under overload, it
- * would only time out and make the backend work in vain.
+ * <p>Users take turns, and one of them has at most half of the requests in flight. Calls without a user count as those
+ * of a service.
+ *
+ * <p>The queue needs no timer. All calls have the same timeout, and a call waits only while others are in flight. A
+ * call that has waited for half of its timeout is refused without a request: under overload, it would only time out and
+ * make the backend work in vain.
  */
 public final class Hook {
 
@@ -47,7 +51,8 @@ public final class Hook {
         OVERLOADED
     }
 
-    private record Call(BackendClient.Request request, long sinceNanos, CompletableFuture<HookOutcome> outcome) {}
+    private record Call(
+            long share, BackendClient.Request request, long sinceNanos, CompletableFuture<HookOutcome> outcome) {}
 
     private final HookConfig config;
     private final Function<BackendClient.Request, CompletableFuture<BackendClient.Result>> post;
@@ -58,9 +63,10 @@ public final class Hook {
     private final AtomicLong nextLogNanos;
     private final AtomicLong nextIgnoredLogNanos;
 
-    // Guarded by this. Calls wait only while all permits are taken.
-    private final Queue<Call> waiting = new ArrayDeque<>();
-    private long waitingBytes;
+    // Guarded by this.
+    private final FairQueue<Call> waiting;
+    private final FairShares byteShares;
+    private int waitingBytes;
     private int inFlight;
 
     Hook(
@@ -71,6 +77,10 @@ public final class Hook {
         this.config = config;
         this.post = post;
         this.time = time;
+        waiting = new FairQueue<>(
+                HookLimits.WAITING_MAX, Math.max(HookLimits.CLIENT_IN_FLIGHT_MAX, config.concurrency() / 2));
+        byteShares = new FairShares(
+                "waiting bytes", HookLimits.WAITING_BYTES_MAX, () -> HookLimits.WAITING_BYTES_MAX - waitingBytes);
         String event = config.event().word();
         for (Label label : Label.values()) {
             String outcome = label.name().toLowerCase(Locale.ROOT);
@@ -87,45 +97,52 @@ public final class Hook {
     }
 
     /** Completes on any thread, never exceptionally. A call that is cancelled while it waits is not sent. */
-    CompletableFuture<HookOutcome> call(Map<String, String> headers, byte[] body) {
+    CompletableFuture<HookOutcome> call(String user, Map<String, String> headers, byte[] body) {
         // An RPC is an action, and the other events are questions.
         boolean repeatable = config.event() != HookConfig.Event.RPC;
         BackendClient.Request request = new BackendClient.Request(
                 config.endpoint(), headers, body, config.timeout(), HookLimits.RESPONSE_BYTES_MAX, repeatable);
-        Call call = new Call(request, time.nanoTime(), new CompletableFuture<>());
+        long share = user.isEmpty() ? Caller.SERVICE_SHARE : Caller.shareOfUser(user);
+        Call call = new Call(share, request, time.nanoTime(), new CompletableFuture<>());
         pending.inc();
-        boolean permitted;
-        synchronized (this) {
-            permitted = inFlight < config.concurrency();
-            if (permitted) {
-                inFlight++;
-            } else if (waiting.size() < HookLimits.WAITING_MAX
-                    && waitingBytes + body.length <= HookLimits.WAITING_BYTES_MAX) {
-                waiting.add(call);
-                waitingBytes += body.length;
-                return call.outcome;
-            }
+        Call refused = enqueue(call);
+        if (refused != null) {
+            overloaded(refused);
         }
-        if (permitted) {
-            run(call);
-        } else {
-            overloaded(call);
-        }
+        dispatch();
         return call.outcome;
     }
 
-    /** Uses one permit for this call and for those that wait, until one of them is in flight. */
-    private void run(@Nullable Call first) {
-        for (Call call = first; call != null; call = next()) {
-            Duration left = config.timeout().minusNanos(time.nanoTime() - call.sinceNanos);
-            if (call.outcome.isDone()) {
-                pending.dec();
-            } else if (left.compareTo(config.timeout().dividedBy(2)) < 0) {
-                overloaded(call);
-            } else if (send(call, left)) {
-                return;
+    /** Returns the call that has no room: this one, or the newest of the user with the most. */
+    private synchronized @Nullable Call enqueue(Call call) {
+        int bytes = call.request.body().length;
+        if (waitingBytes + bytes > HookLimits.WAITING_BYTES_MAX || byteShares.take(call.share, bytes) != null) {
+            return call;
+        }
+        waitingBytes += bytes;
+        return dequeued(waiting.add(call.share, call));
+    }
+
+    private void dispatch() {
+        for (Call call = next(); call != null; call = next()) {
+            if (!start(call)) {
+                finished(call);
             }
         }
+    }
+
+    /** Returns whether its request is in flight. */
+    private boolean start(Call call) {
+        Duration left = config.timeout().minusNanos(time.nanoTime() - call.sinceNanos);
+        if (call.outcome.isDone()) {
+            pending.dec();
+            return false;
+        }
+        if (left.compareTo(config.timeout().dividedBy(2)) < 0) {
+            overloaded(call);
+            return false;
+        }
+        return send(call, left);
     }
 
     /** Returns false if the request has ended already. */
@@ -139,19 +156,29 @@ public final class Hook {
             try {
                 ended(call, done);
             } finally {
-                run(next());
+                finished(call);
+                dispatch();
             }
         });
         return true;
     }
 
-    /** Takes the next call that waits, or else returns the permit. */
+    /** Takes a permit for the call whose turn it is, if there are both. */
     private synchronized @Nullable Call next() {
-        Call call = waiting.poll();
-        if (call == null) {
-            inFlight--;
-        } else {
+        Call call = inFlight < config.concurrency() ? dequeued(waiting.next()) : null;
+        inFlight += call == null ? 0 : 1;
+        return call;
+    }
+
+    private synchronized void finished(Call call) {
+        inFlight--;
+        waiting.finished(call.share, null);
+    }
+
+    private @Nullable Call dequeued(@Nullable Call call) {
+        if (call != null) {
             waitingBytes -= call.request.body().length;
+            byteShares.release(call.share, call.request.body().length);
         }
         return call;
     }
@@ -204,7 +231,8 @@ public final class Hook {
     }
 
     private void overloaded(Call call) {
-        warn("all " + config.concurrency() + " requests are in flight; the backend is slow, or concurrency too low");
+        warn("all " + config.concurrency() + " requests, or a user's share of them, are in flight; the backend is slow,"
+                + " or concurrency too low");
         String text = "the " + config.event().word() + " hook is overloaded; try again";
         finish(call, Label.OVERLOADED, new HookOutcome.Refused(Refusal.TOO_MANY_REQUESTS.error(text)));
     }

@@ -9,10 +9,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded round-robin queue of reads. Each user gets one turn in a round, and services together get every second
- * turn. Not thread-safe.
+ * A bounded round-robin queue of reads, or of a hook's requests. Each user gets one turn in a round, and services
+ * together get every second turn. Not thread-safe.
  */
-final class FairQueue<T> {
+public final class FairQueue<T> {
     private final int queuedMax;
     private final int runningPerUserMax;
     private final Line<T> services = new Line<>();
@@ -31,7 +31,7 @@ final class FairQueue<T> {
         int running;
     }
 
-    FairQueue(int queuedMax, int runningPerUserMax) {
+    public FairQueue(int queuedMax, int runningPerUserMax) {
         this.queuedMax = queuedMax;
         this.runningPerUserMax = runningPerUserMax;
     }
@@ -47,8 +47,7 @@ final class FairQueue<T> {
     }
 
     /** Queues a read. Beyond the limit, it removes and returns the newest read of the longest line. */
-    @Nullable
-    T add(long share, T read) {
+    public @Nullable T add(long share, T read) {
         line(share).reads.add(read);
         update(share);
         if (++queued <= queuedMax) {
@@ -62,8 +61,7 @@ final class FairQueue<T> {
     }
 
     /** The read whose turn it is; {@link #finished} must follow. Null if none may start now. */
-    @Nullable
-    T next() {
+    public @Nullable T next() {
         boolean ofServices = round.isEmpty() || (servicesAreNext && !services.reads.isEmpty());
         Line<T> line = ofServices ? services : round.iterator().next();
         T read = line.reads.poll();
@@ -79,7 +77,7 @@ final class FairQueue<T> {
     }
 
     /** A turn has ended. What remains of its read, if anything, gets the next turn of that share. */
-    void finished(long share, @Nullable T rest) {
+    public void finished(long share, @Nullable T rest) {
         Line<T> line = line(share);
         line.running--;
         if (rest != null) {

@@ -75,10 +75,41 @@ class HookTest {
     }
 
     @Test
+    void usersTakeTurnsAndTheHeaviestIsRefusedFirst() {
+        List<CompletableFuture<HookOutcome>> eve = Stream.generate(() -> hook.call("eve", Map.of(), new byte[] {'e'}))
+                .limit(2 + HookLimits.WAITING_MAX)
+                .toList();
+
+        CompletableFuture<HookOutcome> bob = hook.call("bob", Map.of(), new byte[] {'b'});
+        backend.respond("{}");
+        backend.respond("{}");
+
+        assertEquals(111, code(eve.get(eve.size() - 1)));
+        assertFalse(bob.isDone());
+        assertEquals(List.of("e", "b"), sent());
+    }
+
+    @Test
+    void oneUserLeavesHalfOfTheRequestsAndAFifthOfTheBytesToOthers() {
+        FakeBackend wide = new FakeBackend(clock, "event: rpc, concurrency: 64, timeout: 1s");
+        Hook shared = wide.hooks.of(Event.RPC);
+        long refused = Stream.generate(() -> shared.call("eve", Map.of(), new byte[1 << 20]))
+                .limit(50)
+                .filter(CompletableFuture::isDone)
+                .count();
+        assertEquals(32, wide.open.size());
+        assertEquals(5, refused);
+
+        assertFalse(shared.call("bob", Map.of(), new byte[1 << 20]).isDone());
+        assertEquals(33, wide.open.size());
+    }
+
+    @Test
     void theQueueIsLimitedInBytes() {
         Stream.of("a", "b").forEach(this::call);
 
-        assertFalse(hook.call(Map.of(), new byte[HookLimits.WAITING_BYTES_MAX]).isDone());
+        assertFalse(
+                hook.call("", Map.of(), new byte[HookLimits.WAITING_BYTES_MAX]).isDone());
         assertEquals(111, code(call("c")));
     }
 
@@ -186,7 +217,7 @@ class HookTest {
     }
 
     private CompletableFuture<HookOutcome> call(String body) {
-        return hook.call(Map.of(), body.getBytes(UTF_8));
+        return hook.call("", Map.of(), body.getBytes(UTF_8));
     }
 
     private List<String> sent() {
