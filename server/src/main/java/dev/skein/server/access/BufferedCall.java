@@ -1,7 +1,7 @@
 package dev.skein.server.access;
 
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.runtime.CallBytes;
+import dev.skein.server.runtime.rpc.CallBytes;
 import dev.skein.server.runtime.rpc.EndableCall;
 import dev.skein.wire.Errors;
 import io.grpc.ServerCall;

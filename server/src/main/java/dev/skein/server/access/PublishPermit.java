@@ -37,7 +37,7 @@ public record PublishPermit(
     static final int UNKNOWN_FIELDS_PER_MESSAGE_MAX = 4;
 
     /** No size limit of a message covers them. It is more than a channel's longest name needs. */
-    private static final int ENVELOPE_BYTES_PER_MESSAGE_MAX = 512;
+    static final int ENVELOPE_BYTES_PER_MESSAGE_MAX = 512;
 
     /**
      * Checks a section, and counts it towards the quota. Call it on the caller's loop.

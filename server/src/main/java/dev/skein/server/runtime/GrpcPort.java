@@ -9,6 +9,7 @@ import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.runtime.loop.ReadTurns;
+import dev.skein.server.runtime.rpc.CallBytes;
 import dev.skein.server.runtime.rpc.MalformedRequests;
 import dev.skein.server.runtime.startup.PortInUse;
 import io.grpc.Metadata;

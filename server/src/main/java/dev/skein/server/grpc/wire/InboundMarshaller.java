@@ -10,7 +10,7 @@ import dev.skein.proto.client.v1.Publish;
 import dev.skein.server.grpc.wire.Inbound.Framed;
 import dev.skein.server.grpc.wire.Inbound.Malformed;
 import dev.skein.server.grpc.wire.Inbound.Publishing;
-import dev.skein.server.runtime.CallBytes;
+import dev.skein.server.runtime.rpc.CallBytes;
 import dev.skein.server.runtime.rpc.DecodedSize;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.SectionView;

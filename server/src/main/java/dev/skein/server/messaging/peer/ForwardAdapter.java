@@ -15,7 +15,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.peer.locate.ShardMap;
-import dev.skein.server.runtime.CallBytes;
+import dev.skein.server.runtime.rpc.CallBytes;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -40,6 +40,9 @@ public final class WriteLimits {
     /** Twice what client-js has in flight for a channel. */
     static final int RETRY_CHECKS_AT_ONCE = 128;
 
+    /** A refused publish stays in the log, so it counts one more check for each such part. The largest one fits. */
+    static final int RETRY_CHECK_BYTES = 8 << 10;
+
     /** All buckets are full again by then. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(30);
 
@@ -126,7 +129,11 @@ public final class WriteLimits {
                 && OF_SHARD.contains(refused.error().getReason())) {
             String namespace = publish.shard().namespace();
             int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
-            var unused = take(bucketsOf(namespace, share, perSecond).retryChecks, 1, RETRY_CHECKS_PER_SECOND);
+            RateBucket checks = bucketsOf(namespace, share, perSecond).retryChecks;
+            // Its bytes are in the log already, so it may overdraw the bucket, but only once.
+            if (checks.waitNanos(time.nanoTime()) == 0) {
+                checks.charge(checks(publish), time.nanoTime());
+            }
         }
     }
 
@@ -139,8 +146,13 @@ public final class WriteLimits {
     }
 
     private Decision onlyRetry(CheckedPublish publish, Buckets buckets, Error refusal) {
-        boolean checks = publish.repeatable() && take(buckets.retryChecks, 1, RETRY_CHECKS_PER_SECOND) == 0;
+        boolean checks =
+                publish.repeatable() && take(buckets.retryChecks, checks(publish), RETRY_CHECKS_PER_SECOND) == 0;
         return new Decision(checks ? publish.with(PublishSection.newBuilder().setOnlyRetry(true)) : null, refusal);
+    }
+
+    private static int checks(CheckedPublish publish) {
+        return 1 + publish.section().size() / RETRY_CHECK_BYTES;
     }
 
     /** Returns how long to wait if the bucket lacks the units, and otherwise 0. */

@@ -8,7 +8,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.runtime.CallBytes;
 import dev.skein.wire.Errors;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.MethodDescriptor;

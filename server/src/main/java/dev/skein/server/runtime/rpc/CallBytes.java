@@ -1,4 +1,4 @@
-package dev.skein.server.runtime;
+package dev.skein.server.runtime.rpc;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -13,7 +13,7 @@ public final class CallBytes extends ServerStreamTracer {
 
     private static final Context.Key<CallBytes> OF_CALL = Context.key("call bytes");
 
-    static final ServerStreamTracer.Factory FACTORY = new ServerStreamTracer.Factory() {
+    public static final ServerStreamTracer.Factory FACTORY = new ServerStreamTracer.Factory() {
         @Override
         public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
             return new CallBytes();
