@@ -93,6 +93,22 @@ class RoomOptionsIT {
     }
 
     @Test
+    void aLargeRefusedPublishCountsAsManyChecks() {
+        create("heavy", "slow_mode_ms: 3600000");
+        String large = AccessCluster.publishing("heavy:a", "a".repeat(200_000));
+        List<String> ends = new ArrayList<>();
+
+        // Small ones would need more than 128 refusals.
+        for (int i = 0; i < 50; i++) {
+            ends.add(cluster.storage
+                    .rpc("Messaging/Publish", token("eve"), large)
+                    .skipToEnd());
+        }
+
+        assertTrue(ends.stream().anyMatch(end -> end.contains("refused writes")), ends::toString);
+    }
+
+    @Test
     void oneChannelCanHaveASlowModeOfItsOwn() {
         create("single", "slow_mode_ms_by_channel {key: 'hot' value: 3600000}");
         EdgeClient ann = connect("ann", cluster.gateway);
