@@ -68,16 +68,6 @@ public final class ChannelModel {
         if (item.is(Change.Kind.DELETE)) {
             delete(item.target(), item.target());
         }
-        supersede(serial, item, policy);
-    }
-
-    /** A restore applies retention by key to all messages, also those from before it was switched on. */
-    void restoreKeys(Policy policy) {
-        latest.clear();
-        new TreeMap<>(readable).forEach((serial, item) -> supersede(serial, item, policy));
-    }
-
-    private void supersede(long serial, Item item, Policy policy) {
         if (policy.latestPerKey() && !item.key().isEmpty()) {
             Long replaced = latest.put(item.key(), serial);
             if (replaced != null) {
