@@ -109,6 +109,20 @@ class RoomOptionsIT {
     }
 
     @Test
+    void aBatchThatCannotBeCheckedForARetryGetsATemporaryError() {
+        create("unchecked", "slow_mode_ms: 3600000");
+        String messages = ("messages {message_id: 'm%d' payload: '" + "a".repeat(200_000) + "'} ").repeat(3);
+        String batch = "publish {section {channels {channel: 'unchecked:a' " + messages.formatted(1, 2, 3) + "}}}";
+
+        eventually(() -> {
+            String end = cluster.storage
+                    .rpc("Messaging/Publish", token("eve"), batch)
+                    .skipToEnd();
+            assertTrue(end.contains("RESOURCE_EXHAUSTED") && end.contains("refused writes"), end);
+        });
+    }
+
+    @Test
     void oneChannelCanHaveASlowModeOfItsOwn() {
         create("single", "slow_mode_ms_by_channel {key: 'hot' value: 3600000}");
         EdgeClient ann = connect("ann", cluster.gateway);

@@ -130,10 +130,9 @@ public final class WriteLimits {
             String namespace = publish.shard().namespace();
             int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
             RateBucket checks = bucketsOf(namespace, share, perSecond).retryChecks;
-            // Its bytes are in the log already, so it may overdraw the bucket, but only once.
-            if (checks.waitNanos(time.nanoTime()) == 0) {
-                checks.charge(checks(publish), time.nanoTime());
-            }
+            // Its bytes are in the log already, so they always count. Small refusals do not add to a wait.
+            long now = time.nanoTime();
+            checks.charge(checks(publish) - (checks.waitNanos(now) == 0 ? 0 : 1), now);
         }
     }
 
@@ -146,9 +145,19 @@ public final class WriteLimits {
     }
 
     private Decision onlyRetry(CheckedPublish publish, Buckets buckets, Error refusal) {
-        boolean checks =
-                publish.repeatable() && take(buckets.retryChecks, checks(publish), RETRY_CHECKS_PER_SECOND) == 0;
-        return new Decision(checks ? publish.with(PublishSection.newBuilder().setOnlyRetry(true)) : null, refusal);
+        if (!publish.repeatable()) {
+            return new Decision(null, refusal);
+        }
+        long waitNanos = take(buckets.retryChecks, checks(publish), RETRY_CHECKS_PER_SECOND);
+        if (waitNanos == 0) {
+            return new Decision(publish.with(PublishSection.newBuilder().setOnlyRetry(true)), refusal);
+        }
+        // It may be the retry of a stored batch, which must not get a permanent error.
+        return new Decision(
+                null,
+                refusal.getReason() != Reason.REASON_QUOTA_EXCEEDED
+                        ? exceeded("refused writes", publish.shard().namespace(), RETRY_CHECKS_PER_SECOND, waitNanos)
+                        : refusal);
     }
 
     private static int checks(CheckedPublish publish) {
