@@ -376,6 +376,31 @@ class UndoRemovalsIT extends SingleNodeBackups {
         assertEquals(1, publish("ids-copy:a", spam).serial());
     }
 
+    @Test
+    void messagesFromBeforeRetentionByKeyWasSwitchedOnAreKept() {
+        createNamespace(NamespaceSpec.named("keyed").withShards(1));
+        for (String text : List.of("first", "second", "third")) {
+            publish("keyed:old", OutgoingMessage.of(text).withKey("k"));
+        }
+        await(client.admin()
+                .alterNamespace(NamespaceChange.of("keyed")
+                        .withRetention(Retention.unlimited().withLatestPerKey())));
+        eventually(() -> {
+            publish("keyed:probe", OutgoingMessage.of("probe").withKey("k"));
+            assertTrue(texts(client, "keyed:probe").contains("SUPERSEDED"));
+        });
+        publish("keyed:new", OutgoingMessage.of("v1").withKey("k"));
+        create("keyed");
+        publish("keyed:new", OutgoingMessage.of("v2").withKey("k"));
+        Instant until = moment();
+        create("keyed");
+
+        undo("keyed", until);
+
+        assertEquals("first second third", texts(client, "keyed-copy:old"));
+        assertEquals("SUPERSEDED v2", texts(client, "keyed-copy:new"));
+    }
+
     private static void erase(String user) {
         assertTrue(await(client.erasure().eraseUser(user, "", Duration.ofMinutes(2), progress -> {}))
                 .erased());

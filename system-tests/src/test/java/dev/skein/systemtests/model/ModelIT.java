@@ -87,6 +87,21 @@ class ModelIT {
 
     @Test
     @Tag("slow")
+    void aRestoreKeepsMessagesFromBeforeRetentionByKeyWasSwitchedOn(@TempDir Path directory) throws IOException {
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false, false),
+                new Operation.Publish(Site.US, "red:room.1", 4, "y", 0, false),
+                new Operation.SetRetention("red", new Policy(0, false, 0, false, true)),
+                new Operation.Publish(Site.US, "red:room.1", 3, "x", 0, false),
+                new Operation.Backup(Site.US),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "red", 2, 1, false),
+                new Operation.Publish(Site.US, "red:room.1", 1, "y", 0, false));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.silent()));
+    }
+
+    @Test
+    @Tag("slow")
     void anErasureWaitsForTheReplicaThatResidencyHasJustMovedAway(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
                 new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false, false),

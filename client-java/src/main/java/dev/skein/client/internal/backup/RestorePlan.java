@@ -174,6 +174,18 @@ record RestorePlan(
         return spec.getName();
     }
 
+    /**
+     * When removals are undone, the gaps say what every message before this time superseded. Retention by key must not
+     * be applied for those messages again, because it may have been switched on after they were published.
+     */
+    long gapsCompleteMillis() {
+        return shards.stream()
+                .flatMap(shard -> shard.settled.stream()
+                        .map(file ->
+                                Math.min(shard.removalsMillis, file.record().getTimeMs())))
+                .reduce(expiredMillis, Math::min);
+    }
+
     Stream<ShardFile> files() {
         return shards.stream().flatMap(shard -> shard.files.stream());
     }

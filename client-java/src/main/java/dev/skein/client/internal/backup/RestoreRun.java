@@ -170,9 +170,9 @@ final class RestoreRun {
         Namespace namespace = begun.getNamespace();
         NamespaceSpec spec = namespace.getSpec();
         RestoreLosses losses = new RestoreLosses(spec.getRetention().getAgeMs(), System.currentTimeMillis());
+        long supersedeFromMillis = point.options().undoRemovals() ? plan.gapsCompleteMillis() : Long.MAX_VALUE;
         long messages = namespace.getRestoring()
-                ? new NamespaceImport(
-                                plan, new TargetShards(calls, namespace, options.undoRemovals()), meter, fileBytes)
+                ? new NamespaceImport(plan, new TargetShards(calls, namespace, supersedeFromMillis), meter, fileBytes)
                         .run(RestorePlan.untilMillis(point.options()), erased, losses)
                 : 0;
         notes.addAll(plan.notes());

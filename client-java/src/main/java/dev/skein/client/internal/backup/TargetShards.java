@@ -37,7 +37,7 @@ final class TargetShards {
     private final Namespace namespace;
     private final String prefix;
     private final int batchBytes;
-    private final boolean supersede;
+    private final long supersedeFromMillis;
     private final List<Shard> shards = new ArrayList<>();
     private final Deque<Future<ImportResponse>> inFlight = new ArrayDeque<>();
     private long position;
@@ -46,10 +46,10 @@ final class TargetShards {
     /**
      * Asks each shard how far it is.
      *
-     * @param supersede whether the shards apply retention by key, because the gaps are older than some messages
+     * @param supersedeFromMillis the shards apply retention by key for messages from this time on
      */
-    TargetShards(BackupCalls calls, Namespace namespace, boolean supersede) {
-        this.supersede = supersede;
+    TargetShards(BackupCalls calls, Namespace namespace, long supersedeFromMillis) {
+        this.supersedeFromMillis = supersedeFromMillis;
         this.calls = calls;
         this.namespace = namespace;
         this.prefix = namespace.getSpec().getName() + ":";
@@ -69,11 +69,16 @@ final class TargetShards {
     void add(MessageRun run) {
         String channel = rename(run.getChannel());
         Shard shard = shardOf(channel);
+        boolean supersede = run.getTimeMs() >= supersedeFromMillis;
+        // The flag holds for a whole batch. Runs come in order of time, so it changes once.
+        if (shard.bytes > 0 && shard.batch.getSupersede() != supersede) {
+            flush(shard);
+        }
         if (++position > shard.sent) {
             MessageRun renamed = channel.equals(run.getChannel())
                     ? run
                     : run.toBuilder().setChannel(channel).build();
-            shard.batch.addRuns(renamed);
+            shard.batch.addRuns(renamed).setSupersede(supersede);
             added(shard, renamed.getSerializedSize());
         }
     }
@@ -134,11 +139,7 @@ final class TargetShards {
         FileThreads.await(shard.answer);
         shard.answer = send(
                 shard.number,
-                shard.batch
-                        .setAfter(shard.sent)
-                        .setThrough(position)
-                        .setSupersede(supersede)
-                        .build());
+                shard.batch.setAfter(shard.sent).setThrough(position).build());
         shard.sent = position;
         shard.batch.clear();
         shard.bytes = 0;

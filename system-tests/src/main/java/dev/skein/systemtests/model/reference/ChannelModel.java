@@ -76,6 +76,14 @@ public final class ChannelModel {
         }
     }
 
+    /** In a restored channel, the newest message of each key is the one that the next replaces. */
+    void restoreKeys(Policy policy) {
+        latest.clear();
+        if (policy.latestPerKey()) {
+            readable.forEach((serial, item) -> latest.put(item.key(), serial));
+        }
+    }
+
     void delete(long first, long last) {
         boolean sparesChanges = first > 1 && first < last;
         assigned.subMap(first, true, last, true).forEach((serial, item) -> {

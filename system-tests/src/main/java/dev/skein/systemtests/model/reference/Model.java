@@ -214,6 +214,8 @@ public final class Model {
         if (later != null && later.identity.equals(namespace(target).identity)) {
             namespace(target).takeRoomsOf(later, undoRemovals);
         }
+        Policy policy = namespace(target).policy();
+        namespace(target).channels.values().forEach(channel -> channel.restoreKeys(policy));
         namespace(target).identity = new Object();
         backup.groups.forEach((name, group) -> {
             if (group.namespace().equals(source)) {
