@@ -7,6 +7,7 @@ import static dev.skein.client.admin.Permission.PUBLISH;
 import static dev.skein.client.admin.Permission.RESTORE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Credential;
 import dev.skein.client.OutgoingMessage;
@@ -16,11 +17,13 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Capability;
 import dev.skein.client.admin.CreatedKey;
 import dev.skein.client.admin.KeySpec;
+import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.server.SkeinServer;
@@ -28,6 +31,7 @@ import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,6 +135,31 @@ class BackupAccessIT {
 
         await(root.backups().create(backup, DEFAULT));
         assertFails(Reason.NOT_FOUND, root.backups().restore(backup, withKeys.withNewName("later")));
+    }
+
+    @Test
+    void anIncrementWithoutAdminHidesNoEarlierErasure() {
+        await(root.admin()
+                .createNamespace(NamespaceSpec.named("gone").withShards(1).withChanges()));
+        root.blocking().publish("gone:erased", OutgoingMessage.of("private").withUser("zed"));
+        BackupOptions gone = BackupOptions.defaults().withNamespace("gone");
+        await(root.backups().create(backup, gone));
+        Instant until = SingleNodeBackups.moment();
+        await(root.erasure().eraseUser("zed", "", Duration.ofMinutes(2), progress -> {}));
+        await(root.backups().create(backup, gone));
+        await(connect(key(BACKUP).text()).backups().create(backup, gone));
+
+        RestoreOptions undo =
+                RestoreOptions.defaults().withNewName("undone").withUntil(until).withUndoRemovals(true);
+        List<String> notes = await(root.backups().restore(backup, undo)).notes();
+
+        assertEquals("DELETED", Histories.texts(root, "undone:erased"));
+        assertTrue(notes.toString().contains("revocations are those of increment 2"), notes::toString);
+
+        BackupPruner.prune(backup, SingleNodeBackups.moment(), progress -> {});
+
+        assertTrue(
+                BackupDirectory.open(new LocalStorage(backup)).lastIncrement().hasRevocations());
     }
 
     private static CreatedKey key(Permission... permissions) {

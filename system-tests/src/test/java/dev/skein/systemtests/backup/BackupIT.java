@@ -3,6 +3,7 @@ package dev.skein.systemtests.backup;
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.exact;
+import static dev.skein.systemtests.backup.Histories.firstEvent;
 import static dev.skein.systemtests.backup.Histories.texts;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,9 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Change;
-import dev.skein.client.Closed;
 import dev.skein.client.Deletion;
-import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Position;
 import dev.skein.client.PublishOptions;
@@ -27,7 +26,6 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
-import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Preset;
@@ -59,7 +57,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -650,22 +647,6 @@ class BackupIT {
             assertFalse(expected.isEmpty());
             assertEquals(expected, exact(client, restored + ":" + channel));
         }
-    }
-
-    /** The text of the first message, or why the subscription ended. */
-    private static String firstEvent(SkeinClient client, String channel, SubscribeOptions start) {
-        CompletableFuture<String> first = new CompletableFuture<>();
-        Subscription subscription = client.subscribe(channel, start, event -> first.complete(describe(event)));
-        try (subscription) {
-            return await(first.orTimeout(30, TimeUnit.SECONDS));
-        }
-    }
-
-    private static String describe(SubscriptionEvent event) {
-        if (event instanceof Closed closed) {
-            return closed.cause().map(cause -> cause.reason().name()).orElse("closed");
-        }
-        return event instanceof Message message ? message.text() : event.toString();
     }
 
     private static ResumeToken resumeTokenAt(SkeinClient client, String channel, long serial) {

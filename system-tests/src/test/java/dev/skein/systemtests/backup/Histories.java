@@ -1,15 +1,23 @@
 package dev.skein.systemtests.backup;
 
+import static dev.skein.client.BlockingClient.await;
+
+import dev.skein.client.Closed;
 import dev.skein.client.Gap;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SubscribeOptions;
+import dev.skein.client.Subscription;
+import dev.skein.client.SubscriptionEvent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
@@ -50,5 +58,21 @@ final class Histories {
             query = page.next();
         }
         return serials;
+    }
+
+    /** The text of the first message, or why the subscription ended. */
+    static String firstEvent(SkeinClient client, String channel, SubscribeOptions start) {
+        CompletableFuture<String> first = new CompletableFuture<>();
+        Subscription subscription = client.subscribe(channel, start, event -> first.complete(describe(event)));
+        try (subscription) {
+            return await(first.orTimeout(30, TimeUnit.SECONDS));
+        }
+    }
+
+    private static String describe(SubscriptionEvent event) {
+        if (event instanceof Closed closed) {
+            return closed.cause().map(cause -> cause.reason().name()).orElse("closed");
+        }
+        return event instanceof Message message ? message.text() : event.toString();
     }
 }

@@ -2,6 +2,7 @@ package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.core.testing.Eventually.eventually;
+import static dev.skein.systemtests.backup.Histories.firstEvent;
 import static dev.skein.systemtests.backup.Histories.texts;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +12,9 @@ import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SubscribeOptions;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
@@ -25,8 +29,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup has messages that a forced recovery lost, because the survivor was behind. */
+/** A restore to a time between the last backup before a forced recovery and the first one after it. */
 class RestoreAfterRecoveryIT {
+
+    private static final BackupOptions KV = BackupOptions.defaults().withNamespace("kv");
 
     @TempDir
     Path backup;
@@ -82,6 +88,65 @@ class RestoreAfterRecoveryIT {
         assertEquals("DELETED", texts(client, "earlier:c"));
         assertEquals("DELETED last", texts(client, "earlier:d"));
         assertEquals("kept DELETED new", texts(client, "later:a"));
+
+        RestoreReport undone = await(client.backups().restore(backup, undoing("undone", afterLoss)));
+
+        assertTrue(undone.notes().toString().contains("no increment between a forced recovery"), undone::toString);
+        assertTrue(texts(client, "undone:a").matches("kept [A-Z]+ new"));
+    }
+
+    @Test
+    void aRecoveryThatLostNothingIsLikeAnyIncrement(@TempDir Path data) throws IOException {
+        try (RunningCluster cluster =
+                aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
+            List<String> lost = cluster.nodes().subList(1, 3);
+            try (SkeinClient client = connect(cluster, cluster.nodes())) {
+                await(client.admin()
+                        .createNamespace(NamespaceSpec.named("kv")
+                                .withShards(1)
+                                .withRetention(Retention.unlimited().withLatestPerKey())));
+                put(client, "v1");
+                publish(client, "kv:a", "purged");
+                publish(client, "kv:a", "one");
+                await(client.backups().create(backup, KV));
+                Instant before = SingleNodeBackups.moment();
+                publish(client, "kv:a", "two");
+                assertEquals("purged one two", texts(client, "kv:a"));
+                cluster.crash(lost);
+                eventually(
+                        Duration.ofMinutes(2),
+                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                checkJoinedHistory(client, before);
+            }
+        }
+    }
+
+    private void checkJoinedHistory(SkeinClient client, Instant before) {
+        put(client, "v2");
+        Receipt three = publish(client, "kv:a", "three");
+        Instant after = SingleNodeBackups.moment();
+        publish(client, "kv:a", "nonsense");
+        await(client.deletions().delete(Deletion.of("kv:a", 1)));
+        await(client.backups().create(backup, KV));
+
+        restore(client, "before", before);
+        RestoreReport undone = await(client.backups().restore(backup, undoing("after", after)));
+
+        assertEquals("v1", texts(client, "before:key"));
+        assertEquals("DELETED one", texts(client, "before:a"));
+        assertEquals("SUPERSEDED v2", texts(client, "after:key"));
+        assertEquals("purged one two three", texts(client, "after:a"));
+        assertEquals(6, undone.namespaces().get(0).messages());
+        publish(client, "after:a", "four");
+        assertEquals("four", firstEvent(client, "after:a", SubscribeOptions.fromPosition(three.position())));
+    }
+
+    private static RestoreOptions undoing(String name, Instant until) {
+        return RestoreOptions.defaults().withNewName(name).withUntil(until).withUndoRemovals(true);
+    }
+
+    private static void put(SkeinClient client, String value) {
+        client.blocking().publish("kv:key", OutgoingMessage.of(value).withKey("k"));
     }
 
     private void restore(SkeinClient client, String name, Instant until, String... notes) {

@@ -58,14 +58,19 @@ final class CredentialCopy {
             String text = "the last increment of " + backup.root() + " was created without API keys";
             throw new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of());
         }
-        last.readKeys(page -> {});
+        backup.lastWithRevocations().readKeys(page -> {});
     }
 
     /** Returns how many keys the cluster did not have. */
-    int restore(Increment last, Consumer<String> note) {
-        if (!last.manifest().hasKeys() && !last.manifest().hasRevocations()) {
+    int restore(BackupDirectory backup, Consumer<String> note) {
+        Increment last = backup.lastWithRevocations();
+        if (!last.hasRevocations()) {
             note.accept(
                     "token revocations are not restored: the last increment was created by an earlier release, or without the permission admin");
+        } else if (last.manifest().getIncrement() < backup.catalog().getIncrements()) {
+            note.accept("token revocations are those of increment "
+                    + last.manifest().getIncrement()
+                    + ": the later ones were created by an earlier release, or without the permission admin");
         }
         List<HashedKey> keys = new ArrayList<>();
         try {

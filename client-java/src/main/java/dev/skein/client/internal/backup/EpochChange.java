@@ -11,10 +11,13 @@ import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -72,6 +75,33 @@ final class EpochChange {
         join((old, shared, later) ->
                 lost.add(Math.max(0, old.getLastSerial() - Math.max(shared, old.getFirstSerial() - 1))));
         return lost.sum();
+    }
+
+    /** The full copy as a file that continues the old epoch, unless the recovery may have lost any part of that. */
+    Optional<ShardFile> asIncrement() {
+        LongAdder unshared = new LongAdder();
+        join((old, shared, later) -> unshared.add(Math.max(0, old.getLastSerial() - shared)));
+        return unshared.sum() == 0 && revived().isEmpty()
+                ? Optional.of(full.asIncrement(repeatedRuns()))
+                : Optional.empty();
+    }
+
+    /** Counts the full copy's runs up to the old file's end. In its last millisecond, the serials decide. */
+    private long repeatedRuns() {
+        long endMillis = before.record().getTimeMs();
+        LongAdder repeated = new LongAdder();
+        Map<String, NavigableSet<Long>> atEnd = new HashMap<>();
+        ShardFile.forEachRun(List.of(full), run -> {
+            if (run.getTimeMs() < endMillis) {
+                repeated.increment();
+            } else if (run.getTimeMs() == endMillis) {
+                atEnd.computeIfAbsent(run.getChannel(), name -> new TreeSet<>()).add(run.getFirstSerial());
+            }
+        });
+        before.forEachChannel(old -> repeated.add(atEnd.getOrDefault(old.getChannel(), Collections.emptyNavigableSet())
+                .headSet(old.getLastSerial(), true)
+                .size()));
+        return repeated.sum();
     }
 
     /** The messages that the later epoch has again, because the recovery lost their deletion or purge. */

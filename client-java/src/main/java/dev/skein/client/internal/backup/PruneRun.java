@@ -126,8 +126,13 @@ public final class PruneRun {
         Manifest.Builder manifest = last.manifest().toBuilder().clearPrevious();
         if (manifest.hasKeys()) {
             manifest.setKeys(base.writeKeys(last::readKeys));
-        } else if (manifest.hasRevocations()) {
-            manifest.setRevocations(base.writeKeys(last::readKeys));
+        } else {
+            // An earlier increment's API keys may have been revoked since.
+            old.stream()
+                    .filter(Increment::hasRevocations)
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(listing -> manifest.setRevocations(base.writeKeys(target -> listing.readKeys(
+                            page -> target.accept(page.toBuilder().clearKeys().build())))));
         }
         return base.commit(manifest, namespaces);
     }
@@ -143,7 +148,7 @@ public final class PruneRun {
         }
         for (int shard = 0; shard < merged.getShardsCount(); shard++) {
             int number = shard;
-            List<ShardFile> chain = RestorePlan.chain(
+            List<ShardFile> chain = ShardHistory.chain(
                     ShardFile.linked(
                             files.stream().map(each -> each.get(number)).toList()),
                     files.size() - 1);

@@ -3,7 +3,6 @@ package dev.skein.client.internal.backup;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
-import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.ShardFile;
@@ -213,11 +212,14 @@ record RestorePlan(
         int lastIncrement = 0;
         for (int shard = 0; shard < version.files.size(); shard++) {
             int number = shard;
-            List<ShardFile> files = ShardFile.linked(
-                    generation.stream().map(each -> each.files.get(number)).toList());
+            List<ShardFile> files = ShardHistory.joined(
+                    generation.stream().map(each -> each.files.get(number)).toList(), until);
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
-            shards.add(options.undoRemovals() ? asOf(files, times, until, note) : latest(files, times, until, note));
+            shards.add(
+                    options.undoRemovals()
+                            ? ShardHistory.asOf(files, times, until, note)
+                            : ShardHistory.latest(files, times, until, note));
             Version holder = generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment);
         }
@@ -274,106 +276,6 @@ record RestorePlan(
                 note.accept(name + " was created again, perhaps before the restored time; the earlier one is restored");
             }
         });
-    }
-
-    /** The history that the shard had at the time, with every removal that the backup knows. */
-    private static Shard latest(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
-        int newest = all.size() - 1;
-        int last = newest;
-        for (int i = newest; i > 0; i--) {
-            if (all.get(i).isFull()
-                    && precedesLoss(new EpochChange(all.get(i - 1), List.of(all.get(i))), until, note)) {
-                last = i - 1;
-            }
-        }
-        List<ShardFile> files = chain(all, last);
-        int settled = lastSettled(files, until);
-        Optional<EpochChange> recovery =
-                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), chain(all, newest)));
-        recovery.stream()
-                .flatMap(change -> change.maybeRemoved()
-                        .note("restores messages whose serials were removed after the recovery; the backup cannot show"
-                                + " whether those were the same messages"))
-                .forEach(note);
-        return new Shard(
-                files,
-                settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
-                Optional.of(all.get(last)),
-                recovery,
-                times.get(last));
-    }
-
-    /** Whether a recovery after the restored time lost messages or removals. If not, the later files have them all. */
-    private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
-        boolean precedes = !change.hasContinuedAt(until);
-        long lost;
-        Shortfall revived;
-        try {
-            lost = change.lostSerials();
-            revived = change.revived();
-        } catch (BackupException damaged) {
-            if (precedes) {
-                throw damaged;
-            }
-            note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
-            return false;
-        }
-        if (precedes && (lost > 0 || !revived.isEmpty())) {
-            note.accept(beforeRecovery(change.before())
-                    + "; later deletions apply only to messages that the recovery kept");
-            return true;
-        }
-        if (lost > 0) {
-            note.accept("lost up to " + lost + " backed-up messages in a forced recovery; to get them, restore until "
-                    + timeOf(change.before()));
-        }
-        revived.note("got removed messages back in a forced recovery; delete them again, unless that has been done")
-                .forEach(note);
-        return false;
-    }
-
-    private static String beforeRecovery(ShardFile last) {
-        return "is restored from its backup before a forced recovery, which ends at " + timeOf(last);
-    }
-
-    private static Instant timeOf(ShardFile file) {
-        return Instant.ofEpochMilli(file.record().getTimeMs());
-    }
-
-    /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
-    private static Shard asOf(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
-        int settled = lastSettled(all, until);
-        boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
-        Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
-        if (!continued && settled + 1 < all.size()) {
-            file.map(RestorePlan::beforeRecovery).ifPresent(note);
-        }
-        return new Shard(
-                chain(all, settled < 0 || continued ? settled + 1 : settled),
-                file,
-                file,
-                Optional.empty(),
-                settled < 0 ? 0 : times.get(settled));
-    }
-
-    private static int lastSettled(List<ShardFile> files, long until) {
-        int settled = files.size() - 1;
-        while (settled >= 0 && files.get(settled).record().getTimeMs() > until) {
-            settled--;
-        }
-        return settled;
-    }
-
-    /** From the nearest full copy up to a file. */
-    static List<ShardFile> chain(List<ShardFile> all, int last) {
-        int first = last;
-        for (; !all.get(first).isFull(); first--) {
-            if (first == 0
-                    || !all.get(first - 1).isContinuedBy(all.get(first).record().getHeader())) {
-                throw all.get(first).damaged("it continues a file that the backup lacks");
-            }
-        }
-        return List.copyOf(all.subList(first, last + 1));
     }
 
     private static Optional<Version> firstAfter(List<Version> newestFirst, long timeMillis) {

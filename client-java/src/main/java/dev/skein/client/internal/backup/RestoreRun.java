@@ -64,16 +64,17 @@ final class RestoreRun {
         checkNames(requests);
         checkBlocks(plans);
         LateLetters letters = new LateLetters(backup, plans, RestorePlan.untilMillis(point.options()));
-        int keysAdded = credentials.restore(backup.lastIncrement(), notes::add);
+        int keysAdded = credentials.restore(backup, notes::add);
         if (!backup.equals(newest)) {
-            new CredentialCopy(calls, false).restore(newest.lastIncrement(), note -> {});
+            new CredentialCopy(calls, false).restore(newest, note -> {});
         }
         long fileBytes = plans.stream()
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
                 .sum();
-        ErasedUsers erased = new ErasedUsers(backup.lastIncrement());
-        if (options.until().isPresent() && !erased.isRecorded()) {
+        ErasedUsers erased = new ErasedUsers(backup.lastWithRevocations());
+        if (options.until().isPresent()
+                && !(erased.isRecorded() && backup.lastIncrement().hasRevocations())) {
             notes.add(
                     "messages of users who were erased after the restored time can come back, so erase them again: the last increment"
                             + " was created below feature level 8, or without the permission admin");

@@ -6,6 +6,7 @@ import dev.skein.core.Checks;
 import dev.skein.proto.backup.v1.Catalog;
 import dev.skein.proto.backup.v1.FileDigest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -91,6 +92,20 @@ public record BackupDirectory(Storage root, Catalog catalog) {
 
     public Increment lastIncrement() {
         return increment(catalog.getIncrements(), manifest(catalog.getIncrements()), catalog.getManifest());
+    }
+
+    /** The newest increment that lists revocations and erased users, or the last one if none does. */
+    public Increment lastWithRevocations() {
+        Increment last = lastIncrement();
+        List<Increment> listing = new ArrayList<>();
+        if (!last.hasRevocations()) {
+            forEachIncrement(each -> {
+                if (listing.isEmpty() && each.hasRevocations()) {
+                    listing.add(each);
+                }
+            });
+        }
+        return listing.isEmpty() ? last : listing.get(0);
     }
 
     boolean hasUnfinishedIncrement() {

@@ -65,9 +65,14 @@ public record Increment(Storage storage, String directory, Manifest manifest, Li
                 .toList();
     }
 
+    /** False if it was created by an earlier release, or without the permission admin. */
+    public boolean hasRevocations() {
+        return manifest.hasKeys() || manifest.hasRevocations();
+    }
+
     /** Reads the pages of API keys and revocations, if the increment has any. */
     public void readKeys(Consumer<Keys> target) {
-        if (manifest.hasKeys() || manifest.hasRevocations()) {
+        if (hasRevocations()) {
             FileDigest digest = manifest.hasKeys() ? manifest.getKeys() : manifest.getRevocations();
             try (BlockReader blocks = BlockReader.open(storage.file(directory, KEYS), digest)) {
                 while (blocks.hasNext()) {
@@ -80,7 +85,7 @@ public record Increment(Storage storage, String directory, Manifest manifest, Li
     /** The digests of the files beside the manifest, by name. */
     Map<String, FileDigest> digests() {
         Map<String, FileDigest> digests = new HashMap<>();
-        if (manifest.hasKeys() || manifest.hasRevocations()) {
+        if (hasRevocations()) {
             digests.put(KEYS, manifest.hasKeys() ? manifest.getKeys() : manifest.getRevocations());
         }
         namespaces.forEach(namespace -> files(namespace)

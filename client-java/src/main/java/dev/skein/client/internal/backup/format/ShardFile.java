@@ -10,6 +10,7 @@ import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -18,14 +19,16 @@ import java.util.stream.Stream;
  *
  * @param earlierChannels for a file with a delta, once it is {@link #linked}: the last file with a complete list of
  *     channels, and the later ones whose deltas are not empty
+ * @param repeatedRuns for a full copy that is read {@link #asIncrement as an increment}
  */
-public record ShardFile(BackupFile path, ShardRecord record, List<ShardFile> earlierChannels) {
+public record ShardFile(
+        BackupFile path, ShardRecord record, List<ShardFile> earlierChannels, OptionalLong repeatedRuns) {
 
     /** Bounds the files that are read for one list of channels. */
     static final int CHANNEL_FILES_MAX = 32;
 
     public ShardFile(BackupFile path, ShardRecord record) {
-        this(path, record, List.of());
+        this(path, record, List.of(), OptionalLong.empty());
     }
 
     /** The files of one shard, oldest first, each with the earlier ones that its channels need. */
@@ -34,7 +37,7 @@ public record ShardFile(BackupFile path, ShardRecord record, List<ShardFile> ear
         ShardFile previous = null;
         for (ShardFile file : files) {
             previous = file.hasDelta() && previous != null && previous.isContinuedBy(file.record.getHeader())
-                    ? new ShardFile(file.path, file.record, previous.channelFiles())
+                    ? new ShardFile(file.path, file.record, previous.channelFiles(), OptionalLong.empty())
                     : file;
             linked.add(previous);
         }
@@ -57,7 +60,17 @@ public record ShardFile(BackupFile path, ShardRecord record, List<ShardFile> ear
 
     /** Whether the file needs no earlier one. */
     public boolean isFull() {
-        return record.getHeader().getAfterIndex() == 0;
+        return record.getHeader().getAfterIndex() == 0 && repeatedRuns.isEmpty();
+    }
+
+    /** This full copy without its first runs, which the files before it have too. */
+    public ShardFile asIncrement(long runs) {
+        return new ShardFile(path, record, earlierChannels, OptionalLong.of(runs));
+    }
+
+    /** Whether this file begins where another ends. */
+    public boolean continues(ShardFile earlier) {
+        return repeatedRuns.isPresent() || earlier.isContinuedBy(record.getHeader());
     }
 
     /** Whether a file with this header begins where this one ends. */

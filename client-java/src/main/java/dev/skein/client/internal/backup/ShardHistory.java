@@ -1,0 +1,145 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.internal.backup.RestorePlan.Shard;
+import dev.skein.client.internal.backup.format.ShardFile;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Chooses the files that restore one shard at a time. Each forced recovery begins a new history with a full copy. */
+final class ShardHistory {
+
+    private ShardHistory() {}
+
+    /**
+     * Links a shard's files, oldest first. A full copy after the restored time continues the files before it if its
+     * recovery lost nothing of them. Only those have the messages that were removed in between.
+     */
+    static List<ShardFile> joined(List<ShardFile> files, long until) {
+        List<ShardFile> all = new ArrayList<>(ShardFile.linked(files));
+        for (int i = 1; i < all.size(); i++) {
+            ShardFile file = all.get(i);
+            if (file.isFull() && file.record().getTimeMs() > until) {
+                all.set(i, asIncrement(all.get(i - 1), file));
+            }
+        }
+        return all;
+    }
+
+    private static ShardFile asIncrement(ShardFile before, ShardFile full) {
+        try {
+            return new EpochChange(before, List.of(full)).asIncrement().orElse(full);
+        } catch (BackupException damaged) {
+            // The damage is reported when the history is chosen, which may not need that file.
+            return full;
+        }
+    }
+
+    /** The history that the shard had at the time, with every removal that the backup knows. */
+    static Shard latest(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
+        int newest = all.size() - 1;
+        int last = newest;
+        for (int i = newest; i > 0; i--) {
+            if (all.get(i).isFull()
+                    && precedesLoss(new EpochChange(all.get(i - 1), List.of(all.get(i))), until, note)) {
+                last = i - 1;
+            }
+        }
+        List<ShardFile> files = chain(all, last);
+        int settled = lastSettled(files, until);
+        Optional<EpochChange> recovery =
+                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), chain(all, newest)));
+        recovery.stream()
+                .flatMap(change -> change.maybeRemoved()
+                        .note("restores messages whose serials were removed after the recovery; the backup cannot show"
+                                + " whether those were the same messages"))
+                .forEach(note);
+        return new Shard(
+                files,
+                settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
+                Optional.of(all.get(last)),
+                recovery,
+                times.get(last));
+    }
+
+    /** Whether a recovery after the restored time lost messages or removals. */
+    private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
+        boolean precedes = !change.hasContinuedAt(until);
+        long lost;
+        Shortfall revived;
+        try {
+            lost = change.lostSerials();
+            revived = change.revived();
+        } catch (BackupException damaged) {
+            if (precedes) {
+                throw damaged;
+            }
+            note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
+            return false;
+        }
+        if (precedes && (lost > 0 || !revived.isEmpty())) {
+            note.accept(beforeRecovery(change.before())
+                    + "; later deletions apply only to messages that the recovery kept");
+            return true;
+        }
+        if (lost > 0) {
+            note.accept("lost up to " + lost + " backed-up messages in a forced recovery; to get them, restore until "
+                    + timeOf(change.before()));
+        }
+        revived.note("got removed messages back in a forced recovery; delete them again, unless that has been done")
+                .forEach(note);
+        return false;
+    }
+
+    private static String beforeRecovery(ShardFile last) {
+        return "is restored from its backup before a forced recovery, which ends at " + timeOf(last);
+    }
+
+    private static Instant timeOf(ShardFile file) {
+        return Instant.ofEpochMilli(file.record().getTimeMs());
+    }
+
+    /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
+    static Shard asOf(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
+        int settled = lastSettled(all, until);
+        boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
+        Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
+        if (file.isPresent() && !continued && settled + 1 < all.size()) {
+            if (new EpochChange(file.get(), List.of(all.get(settled + 1))).hasContinuedAt(until)) {
+                note.accept("has no increment between a forced recovery and the restored time, so removals before the"
+                        + " next one are not undone; to get the history before the recovery, restore until "
+                        + timeOf(file.get()));
+                return asOf(all.subList(settled + 1, all.size()), times.subList(settled + 1, all.size()), until, note);
+            }
+            note.accept(beforeRecovery(file.get()));
+        }
+        return new Shard(
+                chain(all, settled < 0 || continued ? settled + 1 : settled),
+                file,
+                file,
+                Optional.empty(),
+                settled < 0 ? 0 : times.get(settled));
+    }
+
+    private static int lastSettled(List<ShardFile> files, long until) {
+        int settled = files.size() - 1;
+        while (settled >= 0 && files.get(settled).record().getTimeMs() > until) {
+            settled--;
+        }
+        return settled;
+    }
+
+    /** From the nearest full copy up to a file. */
+    static List<ShardFile> chain(List<ShardFile> all, int last) {
+        int first = last;
+        for (; !all.get(first).isFull(); first--) {
+            if (first == 0 || !all.get(first).continues(all.get(first - 1))) {
+                throw all.get(first).damaged("it continues a file that the backup lacks");
+            }
+        }
+        return List.copyOf(all.subList(first, last + 1));
+    }
+}
