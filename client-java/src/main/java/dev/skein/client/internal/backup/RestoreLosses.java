@@ -15,6 +15,9 @@ final class RestoreLosses {
     /** Earlier values of keys that stay removed because of a deletion. */
     final Shortfall withheld = new Shortfall();
 
+    /** Edits and appends that stay removed, although a later edit may merely have replaced them. */
+    final Shortfall revisionsInDoubt = new Shortfall();
+
     /** Restored messages whose time to live has passed since the backup. */
     final Shortfall expired = new Shortfall();
 
@@ -97,6 +100,8 @@ final class RestoreLosses {
                                 + " because these messages may have been such changes"),
                         withheld.note(
                                 "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"),
+                        revisionsInDoubt.note("edits stay removed that were deleted or replaced after the restored"
+                                + " time, so their messages show an earlier text; undo removals to get them"),
                         erased.note("messages of erased users stay removed"),
                         roomsNotUndone.note(
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"

@@ -56,10 +56,10 @@ final class SourceShard implements AutoCloseable {
         this.earlier = new EarlierValues(plan, removals, untilMillis, losses.withheld);
     }
 
-    /** Call it before anything is read, if the namespace compacts its rooms. */
-    void keepEarlierMarkers() {
+    /** Call it before anything is read, if the namespace has changes. */
+    void keepReplacedChanges(boolean compacts) {
         if (plan.hasLaterRemovals()) {
-            earlier.addMarkers(plan, removals, untilMillis);
+            earlier.addChanges(plan, removals, untilMillis, compacts, losses.revisionsInDoubt);
         }
     }
 
