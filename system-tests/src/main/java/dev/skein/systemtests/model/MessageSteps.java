@@ -45,6 +45,10 @@ final class MessageSteps {
     void publish(Operation.Publish step) {
         int expiry = step.ttlHours() == 0 ? Item.NEVER : model.hour() + step.ttlHours();
         for (int i = 0; i < step.count(); i++) {
+            if (i > 0 && countsChanges(step.channel())) {
+                // The edits of a trimmed message count until the leader's next cleanup.
+                readers.awaitRemovals(step.channel());
+            }
             Item item = new Item(
                     ++items,
                     step.key(),
@@ -55,6 +59,11 @@ final class MessageSteps {
                     Optional.empty());
             record(step.channel(), send(step.via(), step.channel(), item).serial(), item);
         }
+    }
+
+    private boolean countsChanges(String channel) {
+        return model.hasChanges(channel)
+                && model.namespace(Model.namespaceOf(channel)).policy().asBytes();
     }
 
     /** Starts a publish that may have to wait for a leader. The result awaits it, and tells the model. */
