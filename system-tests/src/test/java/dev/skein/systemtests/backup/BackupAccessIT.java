@@ -158,8 +158,10 @@ class BackupAccessIT {
 
         BackupPruner.prune(backup, SingleNodeBackups.moment(), progress -> {});
 
-        assertTrue(
-                BackupDirectory.open(new LocalStorage(backup)).lastIncrement().hasRevocations());
+        List<String> pruned = await(
+                        root.backups().restore(backup, RestoreOptions.defaults().withNewName("pruned")))
+                .notes();
+        assertTrue(pruned.toString().contains("revocations are those of increment 2"), pruned::toString);
     }
 
     private static CreatedKey key(Permission... permissions) {

@@ -67,9 +67,9 @@ final class CredentialCopy {
         if (!last.hasRevocations()) {
             note.accept(
                     "token revocations are not restored: the last increment was created by an earlier release, or without the permission admin");
-        } else if (last.manifest().getIncrement() < backup.catalog().getIncrements()) {
+        } else if (last.revocationsIncrement() < backup.catalog().getIncrements()) {
             note.accept("token revocations are those of increment "
-                    + last.manifest().getIncrement()
+                    + last.revocationsIncrement()
                     + ": the later ones were created by an earlier release, or without the permission admin");
         }
         List<HashedKey> keys = new ArrayList<>();

@@ -131,8 +131,9 @@ public final class PruneRun {
             old.stream()
                     .filter(Increment::hasRevocations)
                     .reduce((earlier, later) -> later)
-                    .ifPresent(listing -> manifest.setRevocations(base.writeKeys(target -> listing.readKeys(
-                            page -> target.accept(page.toBuilder().clearKeys().build())))));
+                    .ifPresent(listing -> manifest.setRevocationsIncrement(listing.revocationsIncrement())
+                            .setRevocations(base.writeKeys(target -> listing.readKeys(page ->
+                                    target.accept(page.toBuilder().clearKeys().build())))));
         }
         return base.commit(manifest, namespaces);
     }

@@ -7,6 +7,7 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.FileThreads;
+import dev.skein.client.internal.backup.format.Increment;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.core.Checks;
@@ -72,9 +73,11 @@ final class RestoreRun {
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
                 .sum();
-        ErasedUsers erased = new ErasedUsers(backup.lastWithRevocations());
-        if (options.until().isPresent()
-                && !(erased.isRecorded() && backup.lastIncrement().hasRevocations())) {
+        Increment listing = backup.lastWithRevocations();
+        ErasedUsers erased = new ErasedUsers(listing);
+        boolean current = erased.isRecorded()
+                && listing.revocationsIncrement() == backup.catalog().getIncrements();
+        if (options.until().isPresent() && !current) {
             notes.add(
                     "messages of users who were erased after the restored time can come back, so erase them again: the last increment"
                             + " was created below feature level 8, or without the permission admin");

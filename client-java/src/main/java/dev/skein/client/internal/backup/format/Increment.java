@@ -70,6 +70,11 @@ public record Increment(Storage storage, String directory, Manifest manifest, Li
         return manifest.hasKeys() || manifest.hasRevocations();
     }
 
+    /** The number of the increment that copied the revocations. It may have been pruned. */
+    public int revocationsIncrement() {
+        return manifest.getRevocationsIncrement() == 0 ? manifest.getIncrement() : manifest.getRevocationsIncrement();
+    }
+
     /** Reads the pages of API keys and revocations, if the increment has any. */
     public void readKeys(Consumer<Keys> target) {
         if (hasRevocations()) {
