@@ -2,6 +2,7 @@ package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
@@ -9,6 +10,7 @@ import dev.skein.client.FoldedMessage;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.backup.RestoreReport;
 import dev.skein.core.Limits;
 import java.time.Instant;
 import java.util.List;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ReplacedRevisionsIT extends SingleNodeBackups {
 
     @Test
-    void replacedEditsComeBackAndADeletedOneDoesNot() {
+    void aNoteCountsTheEditsThatStayRemovedAndUndoingRemovalsBringsThemBack() {
         createNamespace(NamespaceSpec.named("edits").withShards(1).withChanges());
         write("edits:often", "ann", "secret");
         write("edits:once", "ann", "polite");
@@ -33,10 +35,13 @@ class ReplacedRevisionsIT extends SingleNodeBackups {
         await(edit("edits:once", "later"));
         create("edits");
 
-        restore(RESTORE.withNewName("copy").withUntil(until));
+        RestoreReport report = restore(RESTORE.withNewName("copy").withUntil(until));
+        restore(RESTORE.withNewName("undone").withUntil(until).withUndoRemovals(true));
 
-        assertEquals(List.of("edit " + (Limits.REVISIONS_MAX - 101)), texts("copy:often"));
+        String count = "undo removals to get them (" + (Limits.REVISIONS_MAX - 100 + 1) + " in ";
+        assertTrue(report.notes().toString().contains(count), report::toString);
         assertEquals(List.of("polite"), texts("copy:once"));
+        assertEquals(List.of("edit " + (Limits.REVISIONS_MAX - 101)), texts("undone:often"));
     }
 
     private static void editOften(int from, int to) {

@@ -42,28 +42,10 @@ final class EarlierValues {
         }
     }
 
-    /** For a namespace with changes. It reads all files once more. */
-    void addChanges(
-            RestorePlan.Shard plan,
-            List<RemovalTable> removals,
-            long untilMillis,
-            boolean compacts,
-            Shortfall inDoubt) {
+    /** For a namespace that compacts its rooms. It reads all files once more. */
+    void addMarkers(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
         EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
-        EarlierRevisions revisions =
-                new EarlierRevisions(settledRemovals(plan), removals, untilMillis, this::keep, inDoubt);
-        ShardFile.forEachRun(plan.files(), run -> {
-            revisions.add(run);
-            if (compacts) {
-                markers.add(run);
-            }
-        });
-    }
-
-    private static List<RemovalTable> settledRemovals(RestorePlan.Shard plan) {
-        return plan.settled().stream()
-                .map(file -> RemovalTable.of(file::forEachChannel))
-                .toList();
+        ShardFile.forEachRun(plan.files(), markers::add);
     }
 
     private void keep(String channel, long serial) {
@@ -120,7 +102,9 @@ final class EarlierValues {
 
     private static Map<Key, Long> find(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
         Map<Key, Long> values = new HashMap<>();
-        List<RemovalTable> settled = settledRemovals(plan);
+        List<RemovalTable> settled = plan.settled().stream()
+                .map(file -> RemovalTable.of(file::forEachChannel))
+                .toList();
         int settledFiles = plan.settledFiles();
         BiConsumer<List<ShardFile>, List<RemovalTable>> read = (files, before) -> ShardFile.forEachRun(files, run -> {
             if (run.getTimeMs() <= untilMillis) {

@@ -45,8 +45,11 @@ final class NamespaceImport {
                 LateChanges late = new LateChanges(shard, untilMillis, losses);
                 source.withhold(new WithheldMessages(shard, untilMillis, erased, late, losses));
                 rooms.add(new RestoredRooms(shard, erased, late));
+                if (plan.spec().getRooms().hasCompactAfterMs()) {
+                    source.keepEarlierMarkers();
+                }
                 if (plan.spec().getChanges()) {
-                    source.keepReplacedChanges(plan.spec().getRooms().hasCompactAfterMs());
+                    source.countRemovedRevisions();
                 }
                 losses.findNeverCopied(shard, late, plan.spec().getChanges());
                 source.start(

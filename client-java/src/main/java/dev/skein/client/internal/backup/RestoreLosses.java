@@ -16,7 +16,7 @@ final class RestoreLosses {
     final Shortfall withheld = new Shortfall();
 
     /** Edits and appends that stay removed, although a later edit may merely have replaced them. */
-    final Shortfall revisionsInDoubt = new Shortfall();
+    final Shortfall removedRevisions = new Shortfall();
 
     /** Restored messages whose time to live has passed since the backup. */
     final Shortfall expired = new Shortfall();
@@ -100,8 +100,8 @@ final class RestoreLosses {
                                 + " because these messages may have been such changes"),
                         withheld.note(
                                 "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"),
-                        revisionsInDoubt.note("edits stay removed that were deleted or replaced after the restored"
-                                + " time, so their messages show an earlier text; undo removals to get them"),
+                        removedRevisions.note("edits stay removed that were deleted or replaced, perhaps after the"
+                                + " restored time, so messages may show an earlier text; undo removals to get them"),
                         erased.note("messages of erased users stay removed"),
                         roomsNotUndone.note(
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"

@@ -108,7 +108,8 @@ final class ShardHistory {
         boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
         if (file.isPresent() && !continued && settled + 1 < all.size()) {
-            if (new EpochChange(file.get(), List.of(all.get(settled + 1))).hasContinuedAt(until)) {
+            EpochChange change = new EpochChange(file.get(), List.of(all.get(settled + 1)));
+            if (change.hasContinuedAt(until) && !precedesLoss(change, until, note)) {
                 note.accept("has no increment between a forced recovery and the restored time, so removals before the"
                         + " next one are not undone; to get the history before the recovery, restore until "
                         + timeOf(file.get()));

@@ -41,6 +41,7 @@ final class SourceShard implements AutoCloseable {
     private final Optional<ShardFile> afterRemovals;
 
     private @Nullable WithheldMessages withheld;
+    private @Nullable RemovedRevisions revisions;
     private @Nullable ChunkReader chunks;
 
     /** @param listener gets the size in the file of each chunk of runs that was read */
@@ -56,10 +57,17 @@ final class SourceShard implements AutoCloseable {
         this.earlier = new EarlierValues(plan, removals, untilMillis, losses.withheld);
     }
 
-    /** Call it before anything is read, if the namespace has changes. */
-    void keepReplacedChanges(boolean compacts) {
+    /** Call it before anything is read, if the namespace compacts its rooms. */
+    void keepEarlierMarkers() {
         if (plan.hasLaterRemovals()) {
-            earlier.addChanges(plan, removals, untilMillis, compacts, losses.revisionsInDoubt);
+            earlier.addMarkers(plan, removals, untilMillis);
+        }
+    }
+
+    /** Call it before anything is read, if the namespace has changes. */
+    void countRemovedRevisions() {
+        if (plan.hasLaterRemovals()) {
+            revisions = RemovedRevisions.of(plan, removals, losses.removedRevisions);
         }
     }
 
@@ -150,6 +158,9 @@ final class SourceShard implements AutoCloseable {
             long serial = run.getFirstSerial() + i;
             boolean inGap = RemovalTable.lastCause(applying, channel, serial) != null;
             boolean gone = inGap && !earlier.contains(run.getChannel(), serial);
+            if (gone && revisions != null) {
+                revisions.add(run, i);
+            }
             long ttlMillis = ttlMillis(run, i);
             if (gone
                     || ttlMillis <= expiredMillis - run.getTimeMs()
