@@ -91,8 +91,9 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.12.10</nullaway.version>
     <lint.skip>false</lint.skip>
-    <!-- Most tests run much code a few times each, so the optimizing compiler costs more than it saves. -->
-    <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
+    <!-- Most tests run much code a few times each, so the optimizing compiler costs more than it saves. Without it the
+         code cache defaults to 48 MiB, which the tests of one module can fill. -->
+    <it.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.compiler>
     <test.compiler>${it.compiler}</test.compiler>
     <test.pages/>
     <!-- Each test class logs to CLASS-output.txt in the directory of its report. FailureLogListener names the file. -->
