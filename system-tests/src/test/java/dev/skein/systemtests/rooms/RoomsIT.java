@@ -236,7 +236,11 @@ class RoomsIT {
         assertEquals(List.of(), participants(ParticipantQuery.bannedFrom("erased:banned")));
         assertEquals(Optional.empty(), await(as("bob").describe(direct)).directWith());
         assertEquals(4, list("bob", "erased").size());
-        eventually(() -> assertEquals(occurrences(data.toFile(), roomless), occurrences(data.toFile(), gone)));
+        eventually(() -> {
+            List<String> expected = occurrences(data.toFile(), roomless);
+            List<String> found = occurrences(data.toFile(), gone);
+            assertEquals(expected.size(), found.size(), () -> found + " beside " + expected);
+        });
     }
 
     /** The unread count of each room, as a watch reports them. */
@@ -312,20 +316,22 @@ class RoomsIT {
         return room.lastMessage().map(last -> last.message().text()).orElse("");
     }
 
-    private static long occurrences(File file, String text) {
+    /** The file and offset of each. */
+    private static List<String> occurrences(File file, String text) {
         // A snapshot of the control group may have one user's revocation and not yet the other's.
         File[] children = file.listFiles(child -> !List.of("audit", "CONTROL").contains(child.getName()));
         try {
             return children != null
                     ? Stream.of(children)
-                            .mapToLong(child -> occurrences(child, text))
-                            .sum()
+                            .flatMap(child -> occurrences(child, text).stream())
+                            .toList()
                     : Pattern.compile(text)
                             .matcher(Files.readString(file.toPath(), StandardCharsets.ISO_8859_1))
                             .results()
-                            .count();
+                            .map(match -> data.relativize(file.toPath()) + " at " + match.start())
+                            .toList();
         } catch (NoSuchFileException deleted) {
-            return 0;
+            return List.of();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
