@@ -194,6 +194,22 @@ class ConversationIT {
     }
 
     @Test
+    void awaitsAStalledNodesResponseOnlyForARequestThatCannotBeRepeated() throws Exception {
+        client.publish("room", OutgoingMessage.of("m0")).get(10, TimeUnit.SECONDS);
+        us.fallSilent();
+        CompletableFuture<Void> deletion = client.admin().deleteNamespace("old", 1);
+        CompletableFuture<HistoryPage> page = client.history(HistoryQuery.oldestFirst("room"));
+        eventually(() -> assertEquals(2, us.heldRequests()));
+
+        assertEquals(1, page.get(20, TimeUnit.SECONDS).messages().size());
+        assertEquals("eu", client.stats().region().orElseThrow());
+        assertFalse(deletion.isDone());
+
+        us.resume();
+        deletion.get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
     void keepsEveryPromiseWhileSessionsBreakAllTheTime() throws Exception {
         Recorder seen = subscribe(SubscribeOptions.fromSerial(1));
         List<CompletableFuture<Receipt>> receipts = new ArrayList<>();

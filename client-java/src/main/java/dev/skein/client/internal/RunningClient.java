@@ -69,6 +69,7 @@ import dev.skein.client.internal.grpc.RecoveryRequests;
 import dev.skein.client.internal.grpc.RegionRequests;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.grpc.RouteFinder;
+import dev.skein.client.internal.grpc.SessionChannel;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
@@ -687,7 +688,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         return request;
     }
 
-    private Optional<io.grpc.Channel> attachedChannel() {
+    private Optional<SessionChannel> attachedChannel() {
         return attach.link().map(link -> ((SessionStream) link).channel());
     }
 }

@@ -1,5 +1,8 @@
 package dev.skein.client.twin;
 
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
+import dev.skein.proto.admin.v1.DeleteNamespaceResponse;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.DescribeNamespaceRequest;
 import dev.skein.proto.client.v1.DescribeNamespaceResponse;
@@ -22,6 +25,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.wire.Errors;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +44,7 @@ public final class TwinNode {
     private final Server server;
     private final int port;
     private final List<TwinSession> sessions = new ArrayList<>();
+    private final List<Runnable> heldResponses = new ArrayList<>();
 
     final Deque<Error> refusals = new ArrayDeque<>();
     boolean silent;
@@ -57,6 +62,7 @@ public final class TwinNode {
             this.server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                     .addService(new Messaging())
                     .addService(new Routing())
+                    .addService(new Admin())
                     .build()
                     .start();
         } catch (IOException failure) {
@@ -89,6 +95,36 @@ public final class TwinNode {
     public void fallSilent() {
         synchronized (cluster) {
             silent = true;
+        }
+    }
+
+    /** The requests that a silent node has received, and not answered. */
+    public int heldRequests() {
+        synchronized (cluster) {
+            return heldResponses.size();
+        }
+    }
+
+    /** Ends the silence. */
+    public void resume() {
+        synchronized (cluster) {
+            silent = false;
+            heldResponses.forEach(Runnable::run);
+            heldResponses.clear();
+        }
+    }
+
+    private <T> void respond(StreamObserver<T> answer, T response) {
+        // With a handler, gRPC drops the response to a cancelled call instead of throwing.
+        ((ServerCallStreamObserver<T>) answer).setOnCancelHandler(() -> {});
+        synchronized (cluster) {
+            heldResponses.add(() -> {
+                answer.onNext(response);
+                answer.onCompleted();
+            });
+            if (!silent) {
+                resume();
+            }
         }
     }
 
@@ -208,9 +244,16 @@ public final class TwinNode {
         @Override
         public void history(HistoryRequest request, StreamObserver<HistoryResponse> answer) {
             synchronized (cluster) {
-                answer.onNext(page(request, cluster.channel(request.getChannel())));
+                respond(answer, page(request, cluster.channel(request.getChannel())));
             }
-            answer.onCompleted();
+        }
+    }
+
+    private final class Admin extends AdminGrpc.AdminImplBase {
+
+        @Override
+        public void deleteNamespace(DeleteNamespaceRequest request, StreamObserver<DeleteNamespaceResponse> answer) {
+            respond(answer, DeleteNamespaceResponse.getDefaultInstance());
         }
     }
 

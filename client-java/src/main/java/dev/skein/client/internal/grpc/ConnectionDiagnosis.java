@@ -57,7 +57,9 @@ final class ConnectionDiagnosis {
      */
     Status explain(Status status, boolean connected) {
         Evidence evidence = new Evidence(status, Failures.causes(status.getCause()));
-        if (evidence.says("shutdownNow invoked") || evidence.says("shutdown invoked")) {
+        if (evidence.says("shutdownNow invoked")
+                || evidence.says("shutdown invoked")
+                || evidence.says(SessionChannel.CLOSED)) {
             return Status.CANCELLED.withDescription(endpoint + ": the connection was closed before the node responded");
         }
         String text = connected ? afterConnecting(evidence) : whileConnecting(evidence);

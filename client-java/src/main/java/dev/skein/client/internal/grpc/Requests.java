@@ -44,7 +44,7 @@ public final class Requests {
     private final Executor callbacks;
     private final Backoff backoff;
     private final Transport transport;
-    private final Supplier<Optional<Channel>> attached;
+    private final Supplier<Optional<SessionChannel>> attached;
     private final Supplier<List<String>> candidates;
 
     /** Requests without an answer; belongs to the loop. */
@@ -56,7 +56,7 @@ public final class Requests {
             Executor callbacks,
             RandomGenerator random,
             Transport transport,
-            Supplier<Optional<Channel>> attached,
+            Supplier<Optional<SessionChannel>> attached,
             Supplier<List<String>> candidates) {
         this.timers = timers;
         this.loop = loop;
@@ -157,9 +157,9 @@ public final class Requests {
                 attemptAtEndpoint(endpoint.get());
                 return;
             }
-            Optional<Channel> session = attached.get();
+            Optional<SessionChannel> session = attached.get();
             if (session.isPresent()) {
-                attemptAt(session.get(), Optional.empty());
+                attemptAt(harmlessToRepeat ? session.get() : session.get().outlastingSession(), Optional.empty());
             } else if (elapsed().compareTo(WAIT_FOR_SESSION) < 0 && elapsed().compareTo(timeout.dividedBy(2)) < 0) {
                 timers.in(PAUSE, this::attempt);
             } else {
@@ -229,12 +229,13 @@ public final class Requests {
         }
 
         private Duration attemptMax(Optional<String> keptAt) {
-            if (endpoint.isPresent()) {
+            if (endpoint.isPresent() || !harmlessToRepeat) {
+                // There is no other node to try, or no second attempt.
                 return timeout;
             }
             // Each further trial is more patient, for a cluster that is only slow.
             Duration trial = TRIAL_MAX.multipliedBy(1 + attempts / TRIALS_OF_ONE_LENGTH);
-            boolean hasty = harmlessToRepeat && keptAt.isPresent() && trial.compareTo(ATTEMPT_MAX) < 0;
+            boolean hasty = keptAt.isPresent() && trial.compareTo(ATTEMPT_MAX) < 0;
             return hasty ? trial : ATTEMPT_MAX;
         }
 

@@ -11,8 +11,6 @@ import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
@@ -27,7 +25,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
             ClientFrame.newBuilder().setPing(Ping.newBuilder().setProbe(true)).build();
 
     private final String endpoint;
-    private final ManagedChannel channel;
+    private final SessionChannel channel;
     private final ReceivedBytes received = new ReceivedBytes();
     private final Executor loop;
     private final Dialer.Events events;
@@ -37,7 +35,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
 
     private SessionStream(String endpoint, Transport transport, Executor loop, Dialer.Events events) {
         this.endpoint = endpoint;
-        this.channel = transport.open(endpoint, received);
+        this.channel = new SessionChannel(transport.open(endpoint, received));
         this.loop = loop;
         this.events = events;
     }
@@ -51,7 +49,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
                         stream.channel.newCall(FrameCodec.SESSION, CallOptions.DEFAULT), stream);
                 stream.send(ClientFrame.newBuilder().setHello(hello.get()).build());
             } catch (RuntimeException | Error thrown) {
-                stream.channel.shutdownNow();
+                stream.channel.close();
                 throw thrown;
             }
             return stream;
@@ -59,7 +57,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
     }
 
     /** The connection, for requests beside the stream. */
-    public Channel channel() {
+    public SessionChannel channel() {
         return channel;
     }
 
@@ -96,7 +94,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
             if (out != null) {
                 out.cancel("the client leaves this session", null);
             }
-            channel.shutdownNow();
+            channel.close();
         }
     }
 
@@ -129,7 +127,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
     private void end(SkeinException cause) {
         if (!over) {
             over = true;
-            channel.shutdownNow();
+            channel.close();
             events.ended(this, cause);
         }
     }

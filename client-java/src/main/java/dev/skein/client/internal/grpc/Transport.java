@@ -119,14 +119,14 @@ public final class Transport implements AutoCloseable {
         }
     }
 
-    /** The next request to this node gets a fresh connection. */
+    /** The next request to this node gets a fresh connection. Those in flight end by their own deadlines. */
     void drop(String endpoint) {
         ManagedChannel channel;
         synchronized (kept) {
             channel = kept.remove(endpoint);
         }
         if (channel != null) {
-            channel.shutdownNow();
+            channel.shutdown();
         }
     }
 
