@@ -88,10 +88,9 @@ public final class SessionChannel extends Channel {
                         new SimpleForwardingClientCallListener<>(listener) {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
+                                // Not cancelled, which would also end a call that the listener has started.
                                 open.remove(context);
-                                try (context) {
-                                    super.onClose(status, trailers);
-                                }
+                                super.onClose(status, trailers);
                             }
                         },
                         headers);
