@@ -66,7 +66,8 @@ final class BackupRun {
             Map<String, ShardFile> latest = writer.backup().read(BackupRun::latestFiles);
             IncrementWriter increment = writer.nextIncrement();
             Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
-            keys.map(pages -> increment.writeKeys(pages::forEachOrdered))
+            keys.map(pages -> increment.writeKeys(
+                            target -> LostRevocations.addTo(pages, writer.backup(), cluster.getTimeMs(), target)))
                     .ifPresent(options.keys() ? manifest::setKeys : manifest::setRevocations);
             Iterator<ShardRecord> copied =
                     runAll(copies(increment, namespaces, latest)).iterator();

@@ -52,18 +52,21 @@ final class CredentialCopy {
     }
 
     /** Checks the file before the cluster is changed. The keys of an earlier increment may have been revoked since. */
-    void check(BackupDirectory backup) {
+    void check(BackupDirectory backup, Increment listing) {
         Increment last = backup.lastIncrement();
         if (withKeys && !last.manifest().hasKeys()) {
             String text = "the last increment of " + backup.root() + " was created without API keys";
             throw new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of());
         }
-        backup.lastWithRevocations().readKeys(page -> {});
+        listing.readKeys(page -> {});
     }
 
-    /** Returns how many keys the cluster did not have. */
-    int restore(BackupDirectory backup, Consumer<String> note) {
-        Increment last = backup.lastWithRevocations();
+    /**
+     * Returns how many keys the cluster did not have.
+     *
+     * @param last the backup's last increment with revocations
+     */
+    int restore(BackupDirectory backup, Increment last, Consumer<String> note) {
         if (!last.hasRevocations()) {
             note.accept(
                     "token revocations are not restored: the last increment was created by an earlier release, or without the permission admin");

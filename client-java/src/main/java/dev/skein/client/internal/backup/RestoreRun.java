@@ -59,21 +59,21 @@ final class RestoreRun {
             throw new SkeinException(Reason.INVALID_ARGUMENT, text, RetryAdvice.NEVER, Map.of());
         }
         CredentialCopy credentials = new CredentialCopy(calls, options.keys());
-        credentials.check(backup);
+        Increment listing = backup.lastWithRevocations();
+        credentials.check(backup, listing);
         List<BeginRestoreRequest> requests =
                 plans.stream().map(plan -> request(point, plan)).toList();
         checkNames(requests);
         checkBlocks(plans);
         LateLetters letters = new LateLetters(backup, plans, RestorePlan.untilMillis(point.options()));
-        int keysAdded = credentials.restore(backup, notes::add);
+        int keysAdded = credentials.restore(backup, listing, notes::add);
         if (!backup.equals(newest)) {
-            new CredentialCopy(calls, false).restore(newest, note -> {});
+            new CredentialCopy(calls, false).restore(newest, newest.lastWithRevocations(), note -> {});
         }
         long fileBytes = plans.stream()
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
                 .sum();
-        Increment listing = backup.lastWithRevocations();
         ErasedUsers erased = new ErasedUsers(listing);
         boolean current = erased.isRecorded()
                 && listing.revocationsIncrement() == backup.catalog().getIncrements();

@@ -52,12 +52,18 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
                 target);
     }
 
+    /** The file reflects the erasures before this time. A forced recovery may have lost any since the user joined. */
+    private static long sinceMillis(ShardFile file, ParticipantRecord participant) {
+        return file.followsRecovery() && participant.getJoinedMs() != 0
+                ? participant.getJoinedMs()
+                : file.record().getTimeMs();
+    }
+
     private void copy(
             ShardFile file,
             Predicate<String> rooms,
             BiFunction<String, ParticipantRecord, Optional<ParticipantRecord>> participants,
             Consumer<ChannelState> target) {
-        long copiedMillis = file.record().getTimeMs();
         file.forEachChannel(channel -> {
             ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
             if (channel.hasRoom() && rooms.test(channel.getChannel())) {
@@ -65,7 +71,7 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
             }
             channel.getParticipantsList().stream()
                     .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
-                    .filter(each -> !erased.isErasedSince(each.getUser(), copiedMillis))
+                    .filter(each -> !erased.isErasedSince(each.getUser(), sinceMillis(file, each)))
                     .forEach(part::addParticipants);
             if (part.hasRoom() || part.getParticipantsCount() > 0) {
                 target.accept(part.build());

@@ -27,7 +27,10 @@ final class WithheldMessages {
     private final ErasedUsers erased;
     private final LateChanges late;
 
-    /** The gaps cover the erasures that ended before this log time. Pruning keeps it, unlike an increment's time. */
+    /**
+     * The gaps cover the erasures that ended before this log time. Pruning keeps it, unlike an increment's time. It is
+     * 0 after a forced recovery, which may have lost the deletions of an erasure.
+     */
     private final long coveredMillis;
 
     private final RestoreLosses losses;
@@ -41,8 +44,10 @@ final class WithheldMessages {
             RestorePlan.Shard plan, long untilMillis, ErasedUsers erased, LateChanges late, RestoreLosses losses) {
         this.erased = erased;
         this.late = late;
-        this.coveredMillis =
-                plan.removals().map(file -> file.record().getTimeMs()).orElse(0L);
+        this.coveredMillis = plan.removals()
+                .filter(file -> !file.followsRecovery())
+                .map(file -> file.record().getTimeMs())
+                .orElse(0L);
         this.losses = losses;
         this.undone = plan.undoesRemovals() && plan.removalsMillis() < untilMillis
                 ? List.of(RemovalTable.of(plan.last()::forEachChannel))

@@ -63,6 +63,11 @@ public record ShardFile(
         return record.getHeader().getAfterIndex() == 0 && repeatedRuns.isEmpty();
     }
 
+    /** Whether the shard has had a forced recovery, which may have brought back what had been removed. */
+    public boolean followsRecovery() {
+        return record.getHeader().getEpoch() != record.getHeader().getNamespaceEpoch();
+    }
+
     /** This full copy without its first runs, which the files before it have too. */
     public ShardFile asIncrement(long runs) {
         return new ShardFile(path, record, earlierChannels, OptionalLong.of(runs));
