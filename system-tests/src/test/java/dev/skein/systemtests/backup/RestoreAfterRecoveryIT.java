@@ -13,11 +13,15 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SubscribeOptions;
+import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.backup.offline.BackupPruner;
+import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupStart;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
@@ -28,6 +32,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore to a time between the last backup before a forced recovery and the first one after it. */
 class RestoreAfterRecoveryIT {
@@ -44,11 +50,22 @@ class RestoreAfterRecoveryIT {
             List<String> survivor = cluster.nodes().subList(0, 1);
             List<String> lost = cluster.nodes().subList(1, 3);
             try (SkeinClient client = connect(cluster, survivor)) {
+                await(client.admin()
+                        .alterNamespace(NamespaceChange.builder("default")
+                                .enableChanges()
+                                .build()));
                 publish(client, "a", "kept");
                 publish(client, "a", "private");
                 publish(client, "c", "secret");
                 publish(client, "d", "regretted");
                 publish(client, "d", "last");
+                await(client.groups().create(GroupSpec.of("jobs", "default:purged"), GroupStart.earliest()));
+                publish(client, "purged", "one");
+                publish(client, "purged", "two");
+                client.blocking()
+                        .publish("erased", OutgoingMessage.of("personal").withUser("zed"));
+                publish(client, "e", "kept");
+                assertEquals("kept", texts(client, "e"));
                 assertEquals("kept private", texts(client, "a"));
                 assertEquals("regretted last", texts(client, "d"));
             }
@@ -57,6 +74,7 @@ class RestoreAfterRecoveryIT {
                 publish(client, "a", "lost");
                 publish(client, "b", "lost");
                 await(client.deletions().delete(Deletion.of("c", 1)));
+                await(client.erasure().eraseUser("zed", "", Duration.ofSeconds(1), progress -> {}));
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             Instant beforeLoss = Instant.now();
@@ -78,25 +96,42 @@ class RestoreAfterRecoveryIT {
         await(client.deletions().delete(Deletion.of("b", 1)));
         // The survivor may not have known that it was committed.
         await(client.deletions().delete(Deletion.of("d", 1)));
+        await(client.deletions().delete(Deletion.purgeBefore("purged", 2)));
         await(client.backups().create(backup, BackupOptions.defaults()));
 
         restore(client, "earlier", beforeLoss, "before a forced recovery", "the same messages (1 in default:b)");
-        restore(client, "later", afterLoss, "lost up to 2 backed-up messages", "has been done (1 in default:c)");
+        // The third is the change with which the erasure deleted its message.
+        restore(client, "later", afterLoss, "lost up to 3 backed-up messages", "(2 in default:c, default:erased)");
 
         assertEquals("kept DELETED lost", texts(client, "earlier:a"));
         assertEquals("lost", texts(client, "earlier:b"));
         assertEquals("DELETED", texts(client, "earlier:c"));
         assertEquals("DELETED last", texts(client, "earlier:d"));
         assertEquals("kept DELETED new", texts(client, "later:a"));
+        assertEquals("personal", texts(client, "erased"));
+        assertEquals("DELETED", texts(client, "later:erased"));
 
+        await(client.groups().delete("jobs"));
         RestoreReport undone = await(client.backups().restore(backup, undoing("undone", afterLoss)));
 
         assertTrue(undone.notes().toString().contains("no increment between a forced recovery"), undone::toString);
-        assertTrue(texts(client, "undone:a").matches("kept [A-Z]+ new"));
+        assertEquals("kept private new", texts(client, "undone:a"));
+        assertEquals("regretted last", texts(client, "undone:d"));
+        assertEquals("one two", texts(client, "undone:purged"));
+        assertEquals("DELETED", texts(client, "undone:erased"));
+        assertEquals("", texts(client, "undone:b"));
+        assertTrue(undone.notes().toString().contains("may repeat messages in channels that got"), undone::toString);
+
+        BackupPruner.prune(backup, SingleNodeBackups.moment(), progress -> {});
+        await(client.backups().restore(backup, RestoreOptions.defaults().withNewName("pruned")));
+
+        assertEquals("DELETED", texts(client, "pruned:erased"));
     }
 
-    @Test
-    void aRecoveryThatLostNothingIsLikeAnyIncrement(@TempDir Path data) throws IOException {
+    /** A survivor that was restarted does not know how much of its log was committed. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecoveryThatLostNothingIsLikeAnyIncrement(boolean restarted, @TempDir Path data) throws IOException {
         try (RunningCluster cluster =
                 aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
             List<String> lost = cluster.nodes().subList(1, 3);
@@ -108,11 +143,16 @@ class RestoreAfterRecoveryIT {
                 put(client, "v1");
                 publish(client, "kv:a", "purged");
                 publish(client, "kv:a", "one");
+                publish(client, "kv:quiet", "all purged");
                 await(client.backups().create(backup, KV));
                 Instant before = SingleNodeBackups.moment();
                 publish(client, "kv:a", "two");
                 assertEquals("purged one two", texts(client, "kv:a"));
                 cluster.crash(lost);
+                if (restarted) {
+                    cluster.crash(cluster.nodes().subList(0, 1));
+                    cluster.start(cluster.nodes().subList(0, 1));
+                }
                 eventually(
                         Duration.ofMinutes(2),
                         () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
@@ -127,6 +167,7 @@ class RestoreAfterRecoveryIT {
         Instant after = SingleNodeBackups.moment();
         publish(client, "kv:a", "nonsense");
         await(client.deletions().delete(Deletion.of("kv:a", 1)));
+        await(client.deletions().delete(Deletion.purgeBefore("kv:quiet", 2)));
         await(client.backups().create(backup, KV));
 
         restore(client, "before", before);
@@ -136,7 +177,8 @@ class RestoreAfterRecoveryIT {
         assertEquals("DELETED one", texts(client, "before:a"));
         assertEquals("SUPERSEDED v2", texts(client, "after:key"));
         assertEquals("purged one two three", texts(client, "after:a"));
-        assertEquals(6, undone.namespaces().get(0).messages());
+        assertEquals("all purged", texts(client, "after:quiet"));
+        assertEquals(7, undone.namespaces().get(0).messages());
         publish(client, "after:a", "four");
         assertEquals("four", firstEvent(client, "after:a", SubscribeOptions.fromPosition(three.position())));
     }

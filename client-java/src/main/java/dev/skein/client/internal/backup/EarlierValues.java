@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The messages of a source shard that were their key's latest at the restored time, and were superseded later. Their
@@ -34,10 +35,18 @@ final class EarlierValues {
 
     private final Map<String, NavigableSet<Long>> serials = new HashMap<>();
 
-    /** @param removals the tables of the plan's removal sources */
-    EarlierValues(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis, Shortfall withheld) {
+    /**
+     * @param settled the table of the plan's settled file, if it has one
+     * @param removals the tables of the plan's removal sources
+     */
+    EarlierValues(
+            RestorePlan.Shard plan,
+            Supplier<List<RemovalTable>> settled,
+            List<RemovalTable> removals,
+            long untilMillis,
+            Shortfall withheld) {
         if (plan.hasLaterRemovals() && removals.stream().anyMatch(RemovalTable::hasSuperseded)) {
-            find(plan, removals, untilMillis).forEach((key, serial) -> keep(key.channel, serial));
+            find(plan, settled.get(), removals, untilMillis).forEach((key, serial) -> keep(key.channel, serial));
             plan.removalSources().forEach(source -> withholdDeleted(source, plan.settled(), withheld));
         }
     }
@@ -45,6 +54,7 @@ final class EarlierValues {
     /** For a namespace that compacts its rooms. It reads all files once more. */
     void addMarkers(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
         EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
+        plan.kept().ifPresent(kept -> kept.forEachRun(markers::add));
         ShardFile.forEachRun(plan.files(), markers::add);
     }
 
@@ -100,17 +110,16 @@ final class EarlierValues {
         return serials.getOrDefault(channel, Collections.emptyNavigableSet());
     }
 
-    private static Map<Key, Long> find(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
+    private static Map<Key, Long> find(
+            RestorePlan.Shard plan, List<RemovalTable> settled, List<RemovalTable> removals, long untilMillis) {
         Map<Key, Long> values = new HashMap<>();
-        List<RemovalTable> settled = plan.settled().stream()
-                .map(file -> RemovalTable.of(file::forEachChannel))
-                .toList();
         int settledFiles = plan.settledFiles();
         BiConsumer<List<ShardFile>, List<RemovalTable>> read = (files, before) -> ShardFile.forEachRun(files, run -> {
             if (run.getTimeMs() <= untilMillis) {
                 update(values, run, before, removals);
             }
         });
+        plan.kept().ifPresent(kept -> kept.forEachRun(run -> update(values, run, List.of(), removals)));
         read.accept(plan.files().subList(0, settledFiles), settled);
         read.accept(plan.files().stream().skip(settledFiles).limit(1).toList(), List.of());
         return values;

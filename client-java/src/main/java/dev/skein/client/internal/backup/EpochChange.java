@@ -7,6 +7,7 @@ import com.google.common.collect.TreeRangeSet;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
@@ -77,13 +78,41 @@ final class EpochChange {
         return lost.sum();
     }
 
-    /** The full copy as a file that continues the old epoch, unless the recovery may have lost any part of that. */
+    /** Whether the recovery has certainly lost messages of the old epoch. */
+    boolean hasLostSerials() {
+        LongAdder lost = new LongAdder();
+        join((old, shared, later) -> lost.add(Math.max(0, old.getLastSerial() - keptAtMost(old, shared, later))));
+        return lost.sum() > 0;
+    }
+
+    /** The full copy as a file that continues the old epoch, unless the recovery has certainly lost part of that. */
     Optional<ShardFile> asIncrement() {
-        LongAdder unshared = new LongAdder();
-        join((old, shared, later) -> unshared.add(Math.max(0, old.getLastSerial() - shared)));
-        return unshared.sum() == 0 && revived().isEmpty()
+        return !hasLostSerials() && revived().isEmpty()
                 ? Optional.of(full.asIncrement(repeatedRuns()))
                 : Optional.empty();
+    }
+
+    /** The removals of the old epoch, with a gap of {@code NEW_EPOCH} for the serials that are certainly lost. */
+    void forEachKept(Consumer<ChannelState> target) {
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(before))) {
+            join((old, shared, later) -> {
+                long kept = keptAtMost(old, shared, later);
+                cut(old.getChannel(), cursor.find(old.getChannelBytes()), kept, target);
+                target.accept(ChannelState.newBuilder()
+                        .setChannel(old.getChannel())
+                        .addGaps(HistoryGap.newBuilder()
+                                .setFirstSerial(kept + 1)
+                                .setLastSerial(Long.MAX_VALUE)
+                                .setCause(GapCause.GAP_CAUSE_NEW_EPOCH))
+                        .build());
+            });
+        }
+    }
+
+    /** Between the shared serials and the first new one, the later epoch has no message to compare. */
+    private long keptAtMost(ChannelState old, long shared, List<ChannelState> later) {
+        Tail tail = tails.get().get(old.getChannel());
+        return tail == null ? shared : Math.min(later.get(0).getLastSerial(), tail.firstNew - 1);
     }
 
     /** Counts the full copy's runs up to the old file's end. In its last millisecond, the serials decide. */
@@ -149,19 +178,21 @@ final class EpochChange {
 
     /** For each channel of the old epoch, what the later one has removed of the shared serials. */
     void forEachRemoval(Consumer<ChannelState> target) {
-        join((old, shared, later) -> {
-            long first = later.isEmpty() ? Long.MAX_VALUE : later.get(0).getFirstSerial();
-            ChannelState.Builder cut = ChannelState.newBuilder().setChannel(old.getChannel());
-            target.accept(cut.setFirstSerial(Math.min(first, shared + 1)).build());
-            for (ChannelState state : later) {
-                cut.clearFirstSerial().clearGaps();
-                state.getGapsList().stream()
-                        .filter(gap -> gap.getFirstSerial() <= shared)
-                        .forEach(gap ->
-                                cut.addGaps(gap.toBuilder().setLastSerial(Math.min(gap.getLastSerial(), shared))));
-                target.accept(cut.build());
-            }
-        });
+        join((old, shared, later) -> cut(old.getChannel(), later, shared, target));
+    }
+
+    /** Passes on a channel's removals up to a serial. Without records, it was forgotten with all its messages. */
+    private static void cut(String channel, List<ChannelState> records, long last, Consumer<ChannelState> target) {
+        long first = records.isEmpty() ? Long.MAX_VALUE : records.get(0).getFirstSerial();
+        ChannelState.Builder cut = ChannelState.newBuilder().setChannel(channel);
+        target.accept(cut.setFirstSerial(Math.min(first, last + 1)).build());
+        for (ChannelState state : records) {
+            cut.clearFirstSerial().clearGaps();
+            state.getGapsList().stream()
+                    .filter(gap -> gap.getFirstSerial() <= last)
+                    .forEach(gap -> cut.addGaps(gap.toBuilder().setLastSerial(Math.min(gap.getLastSerial(), last))));
+            target.accept(cut.build());
+        }
     }
 
     private void join(Visitor visitor) {

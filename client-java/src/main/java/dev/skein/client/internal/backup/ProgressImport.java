@@ -92,22 +92,32 @@ final class ProgressImport {
         long before = channelsAdded();
         int settled = shard.settledFiles();
         for (int i = Math.max(0, settled - 1); i <= settled && i < shard.files().size() - 1; i++) {
-            ShardFile file = shard.files().get(i);
-            try (ChannelCursor then = new ChannelCursor(Optional.of(file));
-                    ChannelCursor last = new ChannelCursor(Optional.of(shard.last()))) {
-                forEachPending(file, row -> {
-                    ByteString channel = row.getChannelBytes();
-                    if (mayRegain(
-                            last.find(channel),
-                            row.getDoneThrough() + 1,
-                            then.lastSerial(channel),
-                            !shard.hasLaterRemovals())) {
-                        add(row);
-                    }
-                });
-            }
+            forEachRegaining(shard.files().get(i), shard, this::add);
         }
+        // Progress in the messages that a recovery lost says nothing of those that have their serials now.
+        shard.kept()
+                .ifPresent(kept -> forEachRegaining(kept.last(), shard, row -> {
+                    if (!kept.isLost(row.getChannel(), row.getDoneThrough() + 1)) {
+                        add(row.toBuilder().clearDoneAhead().build());
+                    }
+                }));
         return channelsAdded() > before;
+    }
+
+    private void forEachRegaining(ShardFile file, RestorePlan.Shard shard, Consumer<ChannelProgress> target) {
+        try (ChannelCursor then = new ChannelCursor(Optional.of(file));
+                ChannelCursor last = new ChannelCursor(Optional.of(shard.last()))) {
+            forEachPending(file, row -> {
+                ByteString channel = row.getChannelBytes();
+                if (mayRegain(
+                        last.find(channel),
+                        row.getDoneThrough() + 1,
+                        then.lastSerial(channel),
+                        !shard.hasLaterRemovals())) {
+                    target.accept(row);
+                }
+            });
+        }
     }
 
     /** All messages after the last file that knows the group are pending. */

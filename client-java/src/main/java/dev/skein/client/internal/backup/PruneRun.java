@@ -165,8 +165,8 @@ public final class PruneRun {
     private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, NamespaceSpec spec) {
         int chunkBytes = BackupRun.chunkBytes(spec.getShards());
         ShardFile last = chain.get(chain.size() - 1);
-        RestorePlan.Shard plan =
-                new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), Optional.empty(), timeMillis);
+        RestorePlan.Shard plan = new RestorePlan.Shard(
+                chain, Optional.of(last), Optional.of(last), Optional.empty(), timeMillis, Optional.empty());
         try (FileThreads readers = FileThreads.readers();
                 ShardFileWriter writer = ShardFileWriter.create(
                         target,

@@ -79,7 +79,8 @@ final class RemovalTable {
     }
 
     /** A channel without rows has been forgotten with all its messages. */
-    private @Nullable GapCause cause(byte[] channel, long serial) {
+    @Nullable
+    GapCause cause(byte[] channel, long serial) {
         ByteBuffer name = ByteBuffer.wrap(channel);
         int low = 0;
         int high = rows.limit() / ROW_BYTES;

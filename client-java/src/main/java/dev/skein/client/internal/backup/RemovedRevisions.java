@@ -16,13 +16,6 @@ import java.util.List;
  */
 record RemovedRevisions(List<RemovalTable> settled, List<RemovalTable> removals, Shortfall found) {
 
-    static RemovedRevisions of(RestorePlan.Shard plan, List<RemovalTable> removals, Shortfall found) {
-        List<RemovalTable> settled = plan.settled().stream()
-                .map(file -> RemovalTable.of(file::forEachChannel))
-                .toList();
-        return new RemovedRevisions(settled, removals, found);
-    }
-
     /** Takes a message from before the restored time that is left out. */
     void add(MessageRun run, int ordinal) throws InvalidProtocolBufferException {
         Change change = MessageBody.parseFrom(run.getBodies(ordinal)).getChange();

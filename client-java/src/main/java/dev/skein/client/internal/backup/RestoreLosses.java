@@ -1,11 +1,13 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.core.text.Durations;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -66,14 +68,15 @@ final class RestoreLosses {
             return;
         }
         boolean undone = !shard.hasLaterRemovals();
+        Optional<ShardFile> earlier = shard.settled().or(() -> shard.kept().map(KeptMessages::last));
         // A channel with many gaps has several records.
         AtomicReference<String> previous = new AtomicReference<>();
-        try (ChannelCursor settled = new ChannelCursor(shard.settled())) {
+        try (ChannelCursor settled = new ChannelCursor(earlier)) {
             shard.files().get(shard.settledFiles()).forEachChannel(channel -> {
                 long copied = settled.lastSerial(channel.getChannelBytes());
                 boolean isFirst = !channel.getChannel().equals(previous.getAndSet(channel.getChannel()));
                 long last = late.lastPossibleSerial(channel.getChannel());
-                long missing = undone && isFirst && shard.settled().isPresent()
+                long missing = undone && isFirst && earlier.isPresent()
                         ? Math.max(0, Math.min(last, channel.getFirstSerial() - 1) - copied)
                         : 0;
                 for (HistoryGap gap : channel.getGapsList()) {

@@ -51,13 +51,19 @@ record RestorePlan(
      * @param removals the one whose channels say which messages of it and of earlier files are gone
      * @param recovery leads from the last of the files to the newest file of the shard, whose removals also apply
      * @param removalsMillis the gaps of {@code removals} cover every deletion before this time; 0 without that file
+     * @param kept what the first of the files lacks of the time before it, if it is a copy after a lossy recovery
      */
     record Shard(
             List<ShardFile> files,
             Optional<ShardFile> settled,
             Optional<ShardFile> removals,
             Optional<EpochChange> recovery,
-            long removalsMillis) {
+            long removalsMillis,
+            Optional<KeptMessages> kept) {
+
+        Shard withKept(Optional<KeptMessages> messages) {
+            return new Shard(files, settled, removals, recovery, removalsMillis, messages);
+        }
 
         /** How many of the files lie wholly within the restored time. */
         int settledFiles() {
@@ -212,10 +218,10 @@ record RestorePlan(
         int lastIncrement = 0;
         for (int shard = 0; shard < version.files.size(); shard++) {
             int number = shard;
-            List<ShardFile> files = ShardHistory.joined(
-                    generation.stream().map(each -> each.files.get(number)).toList(), until);
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
+            List<ShardFile> files = ShardHistory.joined(
+                    generation.stream().map(each -> each.files.get(number)).toList(), until, note);
             shards.add(
                     options.undoRemovals()
                             ? ShardHistory.asOf(files, times, until, note)

@@ -15,26 +15,55 @@ final class ShardHistory {
     private ShardHistory() {}
 
     /**
-     * Links a shard's files, oldest first. A full copy after the restored time continues the files before it if its
-     * recovery lost nothing of them. Only those have the messages that were removed in between.
+     * Links a shard's files, oldest first. A full copy after the restored time continues the files before it unless its
+     * recovery is seen to have lost part of them. Only those have the messages that were removed in between.
      */
-    static List<ShardFile> joined(List<ShardFile> files, long until) {
+    static List<ShardFile> joined(List<ShardFile> files, long until, Consumer<String> note) {
         List<ShardFile> all = new ArrayList<>(ShardFile.linked(files));
         for (int i = 1; i < all.size(); i++) {
             ShardFile file = all.get(i);
             if (file.isFull() && file.record().getTimeMs() > until) {
-                all.set(i, asIncrement(all.get(i - 1), file));
+                all.set(i, asIncrement(all.get(i - 1), file, note));
             }
         }
         return all;
     }
 
-    private static ShardFile asIncrement(ShardFile before, ShardFile full) {
+    private static ShardFile asIncrement(ShardFile before, ShardFile full, Consumer<String> note) {
         try {
-            return new EpochChange(before, List.of(full)).asIncrement().orElse(full);
+            EpochChange change = new EpochChange(before, List.of(full));
+            Optional<ShardFile> increment = change.asIncrement();
+            if (increment.isPresent()) {
+                noteAssumption(change, note);
+            }
+            return increment.orElse(full);
         } catch (BackupException damaged) {
             // The damage is reported when the history is chosen, which may not need that file.
             return full;
+        }
+    }
+
+    private static void noteAssumption(EpochChange change, Consumer<String> note) {
+        change.maybeRemoved()
+                .note("assumes that a forced recovery kept the messages whose serials were removed after it; the"
+                        + " backup cannot show whether other messages had got those serials")
+                .forEach(note);
+    }
+
+    /** For a history whose full copy is after the restored time, and whose recovery is not. */
+    private static Optional<KeptMessages> kept(List<ShardFile> all, int full, Consumer<String> note) {
+        try {
+            EpochChange change = new EpochChange(all.get(full - 1), List.of(all.get(full)));
+            KeptMessages kept = KeptMessages.of(chain(all, full - 1), change);
+            noteAssumption(change, note);
+            return Optional.of(kept);
+        } catch (BackupException failed) {
+            if (failed.problem() != BackupException.Problem.DAMAGED) {
+                throw failed;
+            }
+            note.accept(
+                    "lacks what was removed between a forced recovery and the next increment: " + failed.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -57,21 +86,27 @@ final class ShardHistory {
                         .note("restores messages whose serials were removed after the recovery; the backup cannot show"
                                 + " whether those were the same messages"))
                 .forEach(note);
+        int full = last + 1 - files.size();
         return new Shard(
                 files,
                 settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
                 Optional.of(all.get(last)),
                 recovery,
-                times.get(last));
+                times.get(last),
+                settled < 0 && full > 0 && all.get(full - 1).record().getTimeMs() <= until
+                        ? kept(all, full, note)
+                        : Optional.empty());
     }
 
     /** Whether a recovery after the restored time lost messages or removals. */
     private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
         boolean precedes = !change.hasContinuedAt(until);
         long lost;
+        boolean certain;
         Shortfall revived;
         try {
             lost = change.lostSerials();
+            certain = change.hasLostSerials();
             revived = change.revived();
         } catch (BackupException damaged) {
             if (precedes) {
@@ -86,7 +121,8 @@ final class ShardHistory {
             return true;
         }
         if (lost > 0) {
-            note.accept("lost up to " + lost + " backed-up messages in a forced recovery; to get them, restore until "
+            note.accept((certain ? "" : "may have ") + "lost up to " + lost
+                    + " backed-up messages in a forced recovery; to get them, restore until "
                     + timeOf(change.before()));
         }
         revived.note("got removed messages back in a forced recovery; delete them again, unless that has been done")
@@ -110,10 +146,11 @@ final class ShardHistory {
         if (file.isPresent() && !continued && settled + 1 < all.size()) {
             EpochChange change = new EpochChange(file.get(), List.of(all.get(settled + 1)));
             if (change.hasContinuedAt(until) && !precedesLoss(change, until, note)) {
-                note.accept("has no increment between a forced recovery and the restored time, so removals before the"
-                        + " next one are not undone; to get the history before the recovery, restore until "
+                note.accept("has no increment between a forced recovery and the restored time, so changes to rooms"
+                        + " before the next one are not undone; to get the history before the recovery, restore until "
                         + timeOf(file.get()));
-                return asOf(all.subList(settled + 1, all.size()), times.subList(settled + 1, all.size()), until, note);
+                return asOf(all.subList(settled + 1, all.size()), times.subList(settled + 1, all.size()), until, note)
+                        .withKept(kept(all, settled + 1, note));
             }
             note.accept(beforeRecovery(file.get()));
         }
@@ -122,7 +159,8 @@ final class ShardHistory {
                 file,
                 file,
                 Optional.empty(),
-                settled < 0 ? 0 : times.get(settled));
+                settled < 0 ? 0 : times.get(settled),
+                Optional.empty());
     }
 
     private static int lastSettled(List<ShardFile> files, long until) {

@@ -1,8 +1,9 @@
 package dev.skein.client.internal.backup;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import dev.skein.client.internal.backup.format.ChunkReader;
+import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.FileThreads;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.client.v1.MessageBody;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +39,15 @@ final class SourceShard implements AutoCloseable {
 
     private final List<RemovalTable> removals;
 
+    /** The removals that are known to lie before the restored time. */
+    private final Supplier<List<RemovalTable>> settled;
+
     /** The removals are older than the messages of this file, if there is one. */
-    private final Optional<ShardFile> afterRemovals;
+    private final Optional<BackupFile> afterRemovals;
 
     private @Nullable WithheldMessages withheld;
     private @Nullable RemovedRevisions revisions;
-    private @Nullable ChunkReader chunks;
+    private @Nullable ShardRuns source;
 
     /** @param listener gets the size in the file of each chunk of runs that was read */
     SourceShard(
@@ -51,10 +56,13 @@ final class SourceShard implements AutoCloseable {
         this.untilMillis = untilMillis;
         this.expiredMillis = expiredMillis;
         this.listener = listener;
-        this.afterRemovals = plan.undoesRemovals() ? Optional.of(plan.last()) : Optional.empty();
+        this.afterRemovals = plan.undoesRemovals() ? Optional.of(plan.last().path()) : Optional.empty();
         this.removals = plan.removalSources().stream().map(RemovalTable::of).toList();
+        this.settled = Suppliers.memoize(() -> plan.settled().stream()
+                .map(file -> RemovalTable.of(file::forEachChannel))
+                .toList());
         this.losses = losses;
-        this.earlier = new EarlierValues(plan, removals, untilMillis, losses.withheld);
+        this.earlier = new EarlierValues(plan, settled, removals, untilMillis, losses.withheld);
     }
 
     /** Call it before anything is read, if the namespace compacts its rooms. */
@@ -67,7 +75,7 @@ final class SourceShard implements AutoCloseable {
     /** Call it before anything is read, if the namespace has changes. */
     void countRemovedRevisions() {
         if (plan.hasLaterRemovals()) {
-            revisions = RemovedRevisions.of(plan, removals, losses.removedRevisions);
+            revisions = new RemovedRevisions(settled.get(), removals, losses.removedRevisions);
         }
     }
 
@@ -78,12 +86,12 @@ final class SourceShard implements AutoCloseable {
 
     /** Begins to read runs in the background, from so many files at once. */
     void start(FileThreads threads, int filesAhead) {
-        chunks = new ChunkReader(ShardFile.withRuns(plan.files()), ShardFile::runs, threads, filesAhead);
+        source = new ShardRuns(plan, threads, filesAhead, listener);
     }
 
     /** Reads on until there is a run; false at the end. Call {@link #start} first. */
     boolean hasRun() {
-        ChunkReader started = Objects.requireNonNull(chunks);
+        ShardRuns started = Objects.requireNonNull(source);
         while (runs.isEmpty() && started.hasNext()) {
             add(started.next());
         }
@@ -132,23 +140,20 @@ final class SourceShard implements AutoCloseable {
 
     @Override
     public void close() {
-        if (chunks != null) {
-            chunks.close();
+        if (source != null) {
+            source.close();
         }
     }
 
-    private void add(ChunkReader.Chunk chunk) {
-        List<RemovalTable> applying = afterRemovals.equals(Optional.of(chunk.file())) ? List.of() : removals;
-        for (MessageRun run : chunk.content().getRunsList()) {
-            try {
-                if (run.getTimeMs() <= untilMillis) {
-                    addWhatRemains(run, applying);
-                }
-            } catch (IOException undecodable) {
-                throw chunk.file().damaged("a message of " + run.getChannel() + " cannot be decoded");
+    private void add(ShardRuns.Read read) {
+        MessageRun run = read.run();
+        try {
+            if (run.getTimeMs() <= untilMillis) {
+                addWhatRemains(run, afterRemovals.equals(Optional.of(read.file().path())) ? List.of() : removals);
             }
+        } catch (IOException undecodable) {
+            throw read.file().damaged("a message of " + run.getChannel() + " cannot be decoded");
         }
-        listener.accept(chunk.fileBytes());
     }
 
     private void addWhatRemains(MessageRun run, List<RemovalTable> applying) throws IOException {
@@ -165,13 +170,13 @@ final class SourceShard implements AutoCloseable {
             if (gone
                     || ttlMillis <= expiredMillis - run.getTimeMs()
                     || (withheld != null && withheld.withholds(run, i, inGap))) {
-                addSlice(run, start, i);
+                RunSlices.slice(run, start, i, runs::add);
                 start = i + 1;
             } else if (ttlMillis <= losses.nowMillis - run.getTimeMs()) {
                 losses.expired.add(run.getChannel(), 1);
             }
         }
-        addSlice(run, start, run.getBodiesCount());
+        RunSlices.slice(run, start, run.getBodiesCount(), runs::add);
     }
 
     private static long ttlMillis(MessageRun run, int ordinal) throws IOException {
@@ -185,18 +190,5 @@ final class SourceShard implements AutoCloseable {
             }
         }
         return ttlMillis > 0 ? ttlMillis : Long.MAX_VALUE;
-    }
-
-    private void addSlice(MessageRun run, int from, int to) {
-        if (to - from == run.getBodiesCount()) {
-            runs.add(run);
-        } else if (from < to) {
-            runs.add(run.toBuilder()
-                    .setFirstSerial(run.getFirstSerial() + from)
-                    .setFirstSequence(run.getProducer().isEmpty() ? 0 : run.getFirstSequence() + from)
-                    .clearBodies()
-                    .addAllBodies(run.getBodiesList().subList(from, to))
-                    .build());
-        }
     }
 }
