@@ -1,6 +1,9 @@
 package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
+import static dev.skein.client.RoomChange.add;
+import static dev.skein.client.RoomChange.ban;
+import static dev.skein.client.RoomChange.remove;
 import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.firstEvent;
 import static dev.skein.systemtests.backup.Histories.texts;
@@ -10,7 +13,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Participant;
+import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Receipt;
+import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.admin.NamespaceChange;
@@ -126,6 +132,88 @@ class RestoreAfterRecoveryIT {
         await(client.backups().restore(backup, RestoreOptions.defaults().withNewName("pruned")));
 
         assertEquals("DELETED", texts(client, "pruned:erased"));
+    }
+
+    @Test
+    void eachHistoryKeepsItsOwnRoomsValuesAndSettings(@TempDir Path data) throws IOException {
+        try (RunningCluster cluster =
+                aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
+            List<String> survivor = cluster.nodes().subList(0, 1);
+            List<String> lost = cluster.nodes().subList(1, 3);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                await(client.admin()
+                        .createNamespace(NamespaceSpec.named("kv").withShards(1).withRetention(keyed(2))));
+                await(client.admin()
+                        .createNamespace(NamespaceSpec.named("rooms")
+                                .withShards(1)
+                                .withChanges()
+                                .withParticipants()));
+                change(client, "rooms:a", RoomChange.create(), add("eve"), add("removed"), add("stays"));
+                put(client, "v0");
+                await(client.backups().create(backup, BackupOptions.defaults()));
+                put(client, "v1");
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            cluster.crash(survivor);
+            try (SkeinClient client = connect(cluster, lost)) {
+                change(client, "rooms:a", ban("eve"), add("lost"), add("banned"));
+                change(client, "rooms:b", RoomChange.create(), add("bob"));
+                put(client, "lost");
+                eventually(() -> await(
+                        client.admin().alterNamespace(NamespaceChange.of("kv").withRetention(keyed(9)))));
+                await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.earliest()));
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            Instant beforeLoss = SingleNodeBackups.moment();
+            cluster.crash(lost);
+            cluster.start(survivor);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                eventually(
+                        Duration.ofMinutes(2),
+                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                checkOwnState(client, beforeLoss);
+            }
+        }
+    }
+
+    private void checkOwnState(SkeinClient client, Instant beforeLoss) {
+        change(client, "rooms:a", remove("removed"), ban("banned"), add("newcomer"));
+        change(client, "rooms:b", RoomChange.create(), add("eve"), ban("bob"));
+        publish(client, "kv:other", "new");
+        Instant afterLoss = SingleNodeBackups.moment();
+        put(client, "nonsense");
+        await(client.backups().create(backup, BackupOptions.defaults()));
+
+        RestoreOptions earlier = RestoreOptions.defaults().withUntil(beforeLoss);
+        await(client.backups().restore(backup, earlier.withNamespace("rooms").withNewName("old-rooms")));
+        RestoreReport report = await(
+                client.backups().restore(backup, earlier.withNamespace("kv").withNewName("old")));
+        RestoreOptions later = RestoreOptions.defaults().withUntil(afterLoss).withNamespace("kv");
+        await(client.backups().restore(backup, later.withNewName("until")));
+        await(client.backups().restore(backup, later.withNewName("undone").withUndoRemovals(true)));
+
+        assertEquals(List.of("ann", "lost", "stays"), users(client, "old-rooms:a"));
+        assertEquals(List.of("ann", "bob"), users(client, "old-rooms:b"));
+        assertEquals("SUPERSEDED SUPERSEDED lost", texts(client, "old:key"));
+        assertTrue(report.notes().toString().contains("jobs continues where it was"), report::toString);
+        assertTrue(report.notes().toString().contains("looser of each retention limit"), report::toString);
+        assertEquals("SUPERSEDED v1", texts(client, "until:key"));
+        assertTrue(texts(client, "undone:key").matches("[A-Z]+ v1"));
+    }
+
+    private static Retention keyed(long messagesPerChannel) {
+        return Retention.unlimited().withLatestPerKey().withMessagesPerChannel(messagesPerChannel);
+    }
+
+    private static void change(SkeinClient client, String room, RoomChange... changes) {
+        Stream.of(changes).forEach(change -> await(client.rooms().forUser("ann").change(room, change)));
+    }
+
+    private static List<String> users(SkeinClient client, String room) {
+        return await(client.rooms().participants(ParticipantQuery.of(room))).participants().stream()
+                .map(Participant::user)
+                .sorted()
+                .toList();
     }
 
     /** A survivor that was restarted does not know how much of its log was committed. */

@@ -12,12 +12,23 @@ import java.util.Optional;
 final class ChannelCursor implements AutoCloseable {
 
     private final Optional<ChannelListReader> reader;
+    private final boolean withParticipants;
     private ByteString name = ByteString.EMPTY;
     private List<ChannelState> records = List.of();
 
     /** @param file without one, no channel is found */
     ChannelCursor(Optional<ShardFile> file) {
+        this(file, false);
+    }
+
+    private ChannelCursor(Optional<ShardFile> file, boolean withParticipants) {
         this.reader = file.map(ShardFile::channels);
+        this.withParticipants = withParticipants;
+    }
+
+    /** A cursor that also finds the records of a room's participants. */
+    static ChannelCursor withParticipants(ShardFile file) {
+        return new ChannelCursor(Optional.of(file), true);
     }
 
     /** The serials and gaps of a channel whose name is not before the previous one; none if the file lacks it. */
@@ -27,7 +38,7 @@ final class ChannelCursor implements AutoCloseable {
             records = new ArrayList<>();
             while (hasNextUpTo(channel)) {
                 ChannelState next = reader.orElseThrow().next().getState();
-                if (next.getChannelBytes().equals(channel) && next.getParticipantsCount() == 0) {
+                if (next.getChannelBytes().equals(channel) && (withParticipants || next.getParticipantsCount() == 0)) {
                     records.add(next);
                 }
             }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -81,7 +82,7 @@ final class EpochChange {
     /** Whether the recovery has certainly lost messages of the old epoch. */
     boolean hasLostSerials() {
         LongAdder lost = new LongAdder();
-        join((old, shared, later) -> lost.add(Math.max(0, old.getLastSerial() - keptAtMost(old, shared, later))));
+        forEachKeptSerial((old, kept) -> lost.add(Math.max(0, old.getLastSerial() - kept)));
         return lost.sum() > 0;
     }
 
@@ -95,8 +96,7 @@ final class EpochChange {
     /** The removals of the old epoch, with a gap of {@code NEW_EPOCH} for the serials that are certainly lost. */
     void forEachKept(Consumer<ChannelState> target) {
         try (ChannelCursor cursor = new ChannelCursor(Optional.of(before))) {
-            join((old, shared, later) -> {
-                long kept = keptAtMost(old, shared, later);
+            forEachKeptSerial((old, kept) -> {
                 cut(old.getChannel(), cursor.find(old.getChannelBytes()), kept, target);
                 target.accept(ChannelState.newBuilder()
                         .setChannel(old.getChannel())
@@ -109,10 +109,15 @@ final class EpochChange {
         }
     }
 
-    /** Between the shared serials and the first new one, the later epoch has no message to compare. */
-    private long keptAtMost(ChannelState old, long shared, List<ChannelState> later) {
-        Tail tail = tails.get().get(old.getChannel());
-        return tail == null ? shared : Math.min(later.get(0).getLastSerial(), tail.firstNew - 1);
+    /**
+     * Passes on each channel of the old epoch with the last serial that the recovery may have kept. Between the shared
+     * serials and the first new one, the later epoch has no message to compare.
+     */
+    void forEachKeptSerial(ObjLongConsumer<ChannelState> target) {
+        join((old, shared, later) -> {
+            Tail tail = tails.get().get(old.getChannel());
+            target.accept(old, tail == null ? shared : Math.min(later.get(0).getLastSerial(), tail.firstNew - 1));
+        });
     }
 
     /** Counts the full copy's runs up to the old file's end. In its last millisecond, the serials decide. */

@@ -1,11 +1,18 @@
 package dev.skein.client.internal.backup;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.SetMultimap;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -15,13 +22,51 @@ import java.util.function.Function;
  * @param files the old epoch's full copy and the files that continue it
  * @param old what the last of them had removed, and as {@code NEW_EPOCH} what the recovery lost
  * @param later what the new epoch's full copy has removed
+ * @param revived by channel, the values that the old epoch had superseded only by lost messages
  */
-record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later) {
+record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later, SetMultimap<String, Long> revived) {
+
+    private record Key(String channel, String key) {}
 
     static KeptMessages of(List<ShardFile> files, EpochChange change) {
         files.forEach(ShardFile::checkBlocks);
+        RemovalTable old = RemovalTable.of(change::forEachKept);
         return new KeptMessages(
-                files, RemovalTable.of(change::forEachKept), RemovalTable.of(change.after()::forEachChannel));
+                files,
+                old,
+                RemovalTable.of(change.after()::forEachChannel),
+                old.hasSuperseded() ? revived(files, old, change) : ImmutableSetMultimap.of());
+    }
+
+    /** The last kept value of each key that has a lost one. The heap holds those keys. */
+    private static SetMultimap<String, Long> revived(List<ShardFile> files, RemovalTable old, EpochChange change) {
+        Map<Key, Long> lastKept = new HashMap<>();
+        forEachKey(files, old, true, (key, serial) -> lastKept.put(key, 0L));
+        forEachKey(files, old, false, lastKept::replace);
+        SetMultimap<String, Long> revived = HashMultimap.create();
+        lastKept.forEach((key, serial) -> revived.put(key.channel, serial));
+        // As for EarlierValues: a deleted message that no increment copied may have replaced the value.
+        change.forEachKept(channel -> channel.getGapsList().stream()
+                .filter(gap -> gap.getCause() == GapCause.GAP_CAUSE_DELETED)
+                .forEach(gap -> revived.get(channel.getChannel()).removeIf(serial -> serial < gap.getLastSerial())));
+        return revived;
+    }
+
+    private static void forEachKey(
+            List<ShardFile> files, RemovalTable old, boolean lost, BiConsumer<Key, Long> target) {
+        ShardFile.forEachRun(files, run -> {
+            byte[] channel = run.getChannelBytes().toByteArray();
+            for (int i = 0; i < run.getBodiesCount(); i++) {
+                long serial = run.getFirstSerial() + i;
+                if ((old.cause(channel, serial) == GapCause.GAP_CAUSE_NEW_EPOCH) == lost) {
+                    target.accept(
+                            new Key(
+                                    run.getChannel(),
+                                    MessageBody.parseFrom(run.getBodies(i)).getKey()),
+                            serial);
+                }
+            }
+        });
     }
 
     ShardFile last() {
@@ -57,14 +102,16 @@ record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later)
         public List<MessageRun> apply(MessageRun run) {
             byte[] channel = run.getChannelBytes().toByteArray();
             List<MessageRun> parts = new ArrayList<>();
-            RunSlices.filter(run, serial -> includes(channel, serial), parts::add);
+            RunSlices.filter(run, serial -> includes(run.getChannel(), channel, serial), parts::add);
             return parts;
         }
 
-        private boolean includes(byte[] channel, long serial) {
+        private boolean includes(String name, byte[] channel, long serial) {
             GapCause before = kept.old.cause(channel, serial);
             lost |= before == GapCause.GAP_CAUSE_NEW_EPOCH;
-            return !lost && before == null && kept.later.cause(channel, serial) != null;
+            boolean live = before == null
+                    || (before == GapCause.GAP_CAUSE_SUPERSEDED && kept.revived.containsEntry(name, serial));
+            return !lost && live && kept.later.cause(channel, serial) != null;
         }
     }
 }

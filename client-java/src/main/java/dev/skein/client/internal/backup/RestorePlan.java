@@ -216,6 +216,7 @@ record RestorePlan(
         List<Long> times = generation.stream().map(Version::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         int lastIncrement = 0;
+        List<Version> beforeRecovery = new ArrayList<>();
         for (int shard = 0; shard < version.files.size(); shard++) {
             int number = shard;
             String label = name + "/" + shard;
@@ -228,15 +229,17 @@ record RestorePlan(
                             : ShardHistory.latest(files, times, until, note));
             Version holder = generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment);
+            if (shards.get(shard).recovery().isPresent() && !beforeRecovery.contains(holder)) {
+                beforeRecovery.add(holder);
+            }
+        }
+        List<ConsumerGroup> groups = new ArrayList<>(version.record.getGroupsList());
+        for (Version earlier : beforeRecovery) {
+            spec = RestoredSettings.acrossRecovery(earlier.record.getSpec(), spec, notes::add);
+            RestoredGroups.addMissing(earlier.record.getGroupsList(), groups, notes::add);
         }
         return new RestorePlan(
-                spec,
-                version.record.getGroupsList(),
-                shards,
-                !exists(last, version.record),
-                version.timeMillis,
-                lastIncrement,
-                notes);
+                spec, groups, shards, !exists(last, version.record), version.timeMillis, lastIncrement, notes);
     }
 
     /** Tells what the increments around the restored time hold that this version lacks. */

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -110,6 +111,17 @@ final class RestoredGroups {
                     + ", so deleting from " + namespace + " does not remove them");
         }
         return notes;
+    }
+
+    /** Adds the groups from before a forced recovery, which may have lost their creation. */
+    static void addMissing(List<ConsumerGroup> earlier, List<ConsumerGroup> groups, Consumer<String> note) {
+        for (ConsumerGroup group : earlier) {
+            String name = group.getSpec().getName();
+            if (groups.stream().noneMatch(each -> each.getSpec().getName().equals(name))) {
+                groups.add(group);
+                note.accept("consumer group " + name + " is from before a forced recovery; later increments lack it");
+            }
+        }
     }
 
     /** Names the groups that differ in the increment after the one whose groups are restored. */

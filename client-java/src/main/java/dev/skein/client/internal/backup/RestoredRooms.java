@@ -26,7 +26,13 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
 
     /** Passes on records that have only a room or its participants. A shard keeps the first settings that it gets. */
     void forEach(Consumer<ChannelState> target) {
-        ShardFile newest = plan.recovery().map(EpochChange::after).orElse(plan.last());
+        ShardFile newest = plan.last();
+        if (plan.recovery().isPresent()) {
+            RoomsBeforeRecovery.forEach(
+                    plan.recovery().get(),
+                    part -> copy(newest, part, channel -> true, (channel, user) -> Optional.of(user), target));
+            return;
+        }
         Set<String> earlier = new HashSet<>();
         if (late.hasIncompleteRooms()) {
             copy(newest, late::isIncomplete, (channel, user) -> Optional.empty(), target);
@@ -64,18 +70,25 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
             Predicate<String> rooms,
             BiFunction<String, ParticipantRecord, Optional<ParticipantRecord>> participants,
             Consumer<ChannelState> target) {
-        file.forEachChannel(channel -> {
-            ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
-            if (channel.hasRoom() && rooms.test(channel.getChannel())) {
-                part.setRoom(late.withSettings(channel.getChannel(), channel.getRoom()));
-            }
-            channel.getParticipantsList().stream()
-                    .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
-                    .filter(each -> !erased.isErasedSince(each.getUser(), sinceMillis(file, each)))
-                    .forEach(part::addParticipants);
-            if (part.hasRoom() || part.getParticipantsCount() > 0) {
-                target.accept(part.build());
-            }
-        });
+        file.forEachChannel(channel -> copy(file, channel, rooms, participants, target));
+    }
+
+    private void copy(
+            ShardFile file,
+            ChannelState channel,
+            Predicate<String> rooms,
+            BiFunction<String, ParticipantRecord, Optional<ParticipantRecord>> participants,
+            Consumer<ChannelState> target) {
+        ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
+        if (channel.hasRoom() && rooms.test(channel.getChannel())) {
+            part.setRoom(late.withSettings(channel.getChannel(), channel.getRoom()));
+        }
+        channel.getParticipantsList().stream()
+                .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
+                .filter(each -> !erased.isErasedSince(each.getUser(), sinceMillis(file, each)))
+                .forEach(part::addParticipants);
+        if (part.hasRoom() || part.getParticipantsCount() > 0) {
+            target.accept(part.build());
+        }
     }
 }

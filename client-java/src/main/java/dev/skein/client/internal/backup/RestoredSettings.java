@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses the settings of a restored namespace. They are the newest ones, so that a restore opens no channel that was
- * closed since. Only retention goes back when removals are undone. A backup does not know when between two increments
- * it was changed, so each limit is the looser one of both.
+ * closed since. Only retention goes back when removals are undone, or across a recovery. A backup does not know when
+ * between two increments it was changed, so each limit is the looser one of both.
  */
 final class RestoredSettings {
 
@@ -25,20 +25,26 @@ final class RestoredSettings {
             note.accept(newest.getName() + " has the looser of each retention limit, because its retention was changed"
                     + " between the two increments around the restored time");
         }
-        Retention looser = before.toBuilder()
-                .setAgeMs(looser(before.getAgeMs(), after.getAgeMs()))
-                .setBytesPerChannel(looser(before.getBytesPerChannel(), after.getBytesPerChannel()))
-                .setMessagesPerChannel(looser(before.getMessagesPerChannel(), after.getMessagesPerChannel()))
-                .setForgetChannelsAfterMs(looser(before.getForgetChannelsAfterMs(), after.getForgetChannelsAfterMs()))
-                // Changes cannot be switched off, and exclude it.
-                .setLatestPerKey(before.getLatestPerKey() && after.getLatestPerKey() && !newest.getChanges())
-                .build();
+        Retention looser = looser(before, after, newest.getChanges());
         if (before.equals(after) && !looser.equals(newest.getRetention())) {
             note.accept(newest.getName() + " has its retention of the restored time, which was changed later");
         }
         return looser.equals(newest.getRetention())
                 ? newest
                 : newest.toBuilder().setRetention(looser).build();
+    }
+
+    /** For the history before a lossy recovery, which may have lost the settings that its messages need. */
+    static NamespaceSpec acrossRecovery(NamespaceSpec earlier, NamespaceSpec later, Consumer<String> note) {
+        boolean changes = earlier.getChanges() || later.getChanges();
+        NamespaceSpec.Builder spec = later.toBuilder().setChanges(changes);
+        if (!earlier.getRetention().equals(later.getRetention())) {
+            spec.setRetention(looser(earlier.getRetention(), later.getRetention(), changes));
+            note.accept(later.getName()
+                    + " has the looser of each retention limit from before and after a forced recovery");
+        }
+        compare(spec.build(), earlier, "before a forced recovery", note);
+        return spec.build();
     }
 
     /** Notes the settings in which the restored namespace differs from another state of it, except for retention. */
@@ -52,6 +58,17 @@ final class RestoredSettings {
         if (!names.isEmpty()) {
             note.accept(restored.getName() + " had other settings " + when + "; check " + names);
         }
+    }
+
+    private static Retention looser(Retention before, Retention after, boolean hasChanges) {
+        return before.toBuilder()
+                .setAgeMs(looser(before.getAgeMs(), after.getAgeMs()))
+                .setBytesPerChannel(looser(before.getBytesPerChannel(), after.getBytesPerChannel()))
+                .setMessagesPerChannel(looser(before.getMessagesPerChannel(), after.getMessagesPerChannel()))
+                .setForgetChannelsAfterMs(looser(before.getForgetChannelsAfterMs(), after.getForgetChannelsAfterMs()))
+                // Changes cannot be switched off, and exclude it.
+                .setLatestPerKey(before.getLatestPerKey() && after.getLatestPerKey() && !hasChanges)
+                .build();
     }
 
     /** 0 is no limit. */
