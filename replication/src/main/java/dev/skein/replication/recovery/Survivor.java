@@ -1,7 +1,6 @@
 package dev.skein.replication.recovery;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Reason;
@@ -32,8 +31,6 @@ import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.NodeLog;
 import dev.skein.replication.shard.row.Progress;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -195,7 +192,7 @@ public final class Survivor {
         ForcedLog replica = new ForcedLog(directory(group), log);
         replica.enterTerm(forced);
         if (forced.getSource().equals(member)) {
-            replica.rewrite(forced, entry -> moved(entry, progress.epoch()));
+            replica.rewrite(forced, movedEntries(log, progress, forced.getKeptIndex())::move);
             LOG.warn(
                     "group {}: forced to continue from this node after entry {}, in term {}",
                     group,
@@ -211,22 +208,13 @@ public final class Survivor {
                 .build();
     }
 
-    /**
-     * An entry as it is applied in the new epoch. A deletion must still take effect. The epoch of an earlier recovery
-     * must not begin again, because a node that is lost now may have served it.
-     */
-    static Optional<ByteBuffer> moved(ByteBuffer bytes, long oldEpoch) {
-        try {
-            ShardEntry entry = ShardEntry.parseFrom(bytes.duplicate());
-            if (entry.hasRemoval() && entry.getRemoval().getEpoch() == oldEpoch) {
-                ShardEntry.Builder unconditional = entry.toBuilder();
-                unconditional.getRemovalBuilder().clearEpoch();
-                return Optional.of(unconditional.build().toByteString().asReadOnlyByteBuffer());
-            }
-            return entry.getNewEpoch() == 0 ? Optional.of(bytes) : Optional.empty();
-        } catch (InvalidProtocolBufferException damaged) {
-            throw new UncheckedIOException(damaged);
+    private static MovedEntries movedEntries(GroupLog log, Progress progress, long keptIndex) {
+        MovedEntries entries = new MovedEntries(progress.epoch());
+        long last = GroupNames.isShard(log.name()) ? Math.min(keptIndex, log.lastIndex()) : 0;
+        for (long index = Math.max(progress.index + 1, log.firstIndex()); index <= last; index++) {
+            data(log, index).ifPresent(entry -> entries.skip(entry.asReadOnlyByteBuffer()));
         }
+        return entries;
     }
 
     void start(long recoveryId) {

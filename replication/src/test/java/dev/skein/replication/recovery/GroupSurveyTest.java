@@ -6,12 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.replication.v1.ForcedGroup;
-import dev.skein.proto.replication.v1.Removal;
-import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.StoredReplica;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -86,22 +82,5 @@ class GroupSurveyTest {
         assertEquals("l:1", forced.getSource());
         assertEquals(0, forced.getKeptIndex());
         assertEquals(4 + GroupSurvey.TERM_JUMP, forced.getTerm());
-    }
-
-    @Test
-    void aMovedDeletionStillTakesEffectAndAnEarlierEpochDoesNotBeginAgain() {
-        ShardEntry.Builder deletion =
-                ShardEntry.newBuilder().setRemoval(Removal.newBuilder().setChannel("chat:a"));
-        ByteBuffer unconditional = bytes(deletion);
-        deletion.getRemovalBuilder().setEpoch(7);
-
-        assertEquals(Optional.of(unconditional), Survivor.moved(bytes(deletion), 7));
-        assertEquals(Optional.of(bytes(deletion)), Survivor.moved(bytes(deletion), 8));
-        assertEquals(
-                Optional.empty(), Survivor.moved(bytes(ShardEntry.newBuilder().setNewEpoch(9)), 7));
-    }
-
-    private static ByteBuffer bytes(ShardEntry.Builder entry) {
-        return ByteBuffer.wrap(entry.build().toByteArray());
     }
 }
