@@ -17,8 +17,11 @@ import dev.skein.client.Participant;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Receipt;
 import dev.skein.client.RoomChange;
+import dev.skein.client.RoomRole;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SubscribeOptions;
+import dev.skein.client.admin.EdgeClients;
+import dev.skein.client.admin.EdgeOptions;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
@@ -156,9 +159,13 @@ class RestoreAfterRecoveryIT {
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
-                change(client, "rooms:a", ban("eve"), add("lost"), add("banned"));
+                change(client, "rooms:a", ban("eve"), add("lost"), add("banned"), add("again"));
+                change(client, "rooms:a", RoomChange.setRole("stays", RoomRole.OWNER));
                 change(client, "rooms:b", RoomChange.create(), add("bob"));
                 put(client, "lost");
+                await(client.admin()
+                        .alterNamespace(NamespaceChange.of("rooms")
+                                .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY))));
                 eventually(() -> await(
                         client.admin().alterNamespace(NamespaceChange.of("kv").withRetention(keyed(9)))));
                 await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.earliest()));
@@ -177,15 +184,18 @@ class RestoreAfterRecoveryIT {
     }
 
     private void checkOwnState(SkeinClient client, Instant beforeLoss) {
-        change(client, "rooms:a", remove("removed"), ban("banned"), add("newcomer"));
+        change(client, "rooms:a", remove("removed"), ban("banned"), add("newcomer"), add("again"), remove("again"));
         change(client, "rooms:b", RoomChange.create(), add("eve"), ban("bob"));
         publish(client, "kv:other", "new");
+        await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.latest()));
         Instant afterLoss = SingleNodeBackups.moment();
         put(client, "nonsense");
         await(client.backups().create(backup, BackupOptions.defaults()));
 
+        await(client.groups().delete("jobs"));
         RestoreOptions earlier = RestoreOptions.defaults().withUntil(beforeLoss);
-        await(client.backups().restore(backup, earlier.withNamespace("rooms").withNewName("old-rooms")));
+        RestoreReport rooms = await(
+                client.backups().restore(backup, earlier.withNamespace("rooms").withNewName("old-rooms")));
         RestoreReport report = await(
                 client.backups().restore(backup, earlier.withNamespace("kv").withNewName("old")));
         RestoreOptions later = RestoreOptions.defaults().withUntil(afterLoss).withNamespace("kv");
@@ -193,6 +203,8 @@ class RestoreAfterRecoveryIT {
         await(client.backups().restore(backup, later.withNewName("undone").withUndoRemovals(true)));
 
         assertEquals(List.of("ann", "lost", "stays"), users(client, "old-rooms:a"));
+        await(client.rooms().forUser("stays").change("old-rooms:a", add("by the new owner")));
+        assertTrue(rooms.notes().toString().contains("stricter of each edge permission"), rooms::toString);
         assertEquals(List.of("ann", "bob"), users(client, "old-rooms:b"));
         assertEquals("SUPERSEDED SUPERSEDED lost", texts(client, "old:key"));
         assertTrue(report.notes().toString().contains("jobs continues where it was"), report::toString);
@@ -232,6 +244,8 @@ class RestoreAfterRecoveryIT {
                 publish(client, "kv:a", "purged");
                 publish(client, "kv:a", "one");
                 publish(client, "kv:quiet", "all purged");
+                Receipt secret = publish(client, "kv:deleted", "secret");
+                await(client.deletions().delete(Deletion.of("kv:deleted", secret.serial())));
                 await(client.backups().create(backup, KV));
                 Instant before = SingleNodeBackups.moment();
                 publish(client, "kv:a", "two");
@@ -251,6 +265,7 @@ class RestoreAfterRecoveryIT {
 
     private void checkJoinedHistory(SkeinClient client, Instant before) {
         put(client, "v2");
+        assertEquals("DELETED", texts(client, "kv:deleted"));
         Receipt three = publish(client, "kv:a", "three");
         Instant after = SingleNodeBackups.moment();
         publish(client, "kv:a", "nonsense");

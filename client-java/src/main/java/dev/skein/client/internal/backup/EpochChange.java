@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 final class EpochChange {
 
     private final ShardFile before;
+    private final List<ShardFile> laterFiles;
     private final ShardFile full;
     private final ShardFile after;
 
@@ -44,6 +45,7 @@ final class EpochChange {
      */
     EpochChange(ShardFile before, List<ShardFile> later) {
         this.before = before;
+        this.laterFiles = later;
         this.full = later.get(0);
         this.after = later.get(later.size() - 1);
     }
@@ -65,6 +67,10 @@ final class EpochChange {
 
     ShardFile before() {
         return before;
+    }
+
+    List<ShardFile> later() {
+        return laterFiles;
     }
 
     ShardFile after() {
@@ -107,6 +113,11 @@ final class EpochChange {
                         .build());
             });
         }
+    }
+
+    /** Passes on each channel of the old epoch with the last serial that the recovery has certainly kept. */
+    void forEachSharedSerial(ObjLongConsumer<ChannelState> target) {
+        join((old, shared, records) -> target.accept(old, shared));
     }
 
     /**

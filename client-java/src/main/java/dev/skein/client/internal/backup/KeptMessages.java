@@ -2,7 +2,10 @@ package dev.skein.client.internal.backup;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeRangeSet;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.MessageBody;
@@ -46,9 +49,17 @@ record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later,
         SetMultimap<String, Long> revived = HashMultimap.create();
         lastKept.forEach((key, serial) -> revived.put(key.channel, serial));
         // As for EarlierValues: a deleted message that no increment copied may have replaced the value.
+        Map<String, RangeSet<Long>> uncopied = new HashMap<>();
         change.forEachKept(channel -> channel.getGapsList().stream()
-                .filter(gap -> gap.getCause() == GapCause.GAP_CAUSE_DELETED)
-                .forEach(gap -> revived.get(channel.getChannel()).removeIf(serial -> serial < gap.getLastSerial())));
+                .filter(gap ->
+                        gap.getCause() == GapCause.GAP_CAUSE_DELETED && revived.containsKey(channel.getChannel()))
+                .forEach(gap -> uncopied.computeIfAbsent(channel.getChannel(), name -> TreeRangeSet.create())
+                        .add(Range.closedOpen(gap.getFirstSerial(), gap.getLastSerial() + 1))));
+        ShardFile.forEachRun(uncopied.isEmpty() ? List.of() : files, run -> uncopied.getOrDefault(
+                        run.getChannel(), TreeRangeSet.create())
+                .remove(Range.closedOpen(run.getFirstSerial(), run.getFirstSerial() + run.getBodiesCount())));
+        uncopied.forEach((channel, deleted) ->
+                revived.get(channel).removeIf(serial -> deleted.intersects(Range.greaterThan(serial))));
         return revived;
     }
 

@@ -166,7 +166,7 @@ public final class PruneRun {
         int chunkBytes = BackupRun.chunkBytes(spec.getShards());
         ShardFile last = chain.get(chain.size() - 1);
         RestorePlan.Shard plan = new RestorePlan.Shard(
-                chain, Optional.of(last), Optional.of(last), Optional.empty(), timeMillis, Optional.empty());
+                chain, Optional.of(last), Optional.of(last), List.of(), timeMillis, Optional.empty());
         try (FileThreads readers = FileThreads.readers();
                 ShardFileWriter writer = ShardFileWriter.create(
                         target,

@@ -38,6 +38,9 @@ final class RestoreLosses {
     /** Rooms that keep changes from the increment after the restored time. */
     final Shortfall roomsNotUndone = new Shortfall();
 
+    /** Rooms whose changes after a forced recovery are not all in the backup. */
+    final Shortfall roomsAcrossRecovery = new Shortfall();
+
     final long nowMillis;
 
     private final Shortfall tooOld = new Shortfall();
@@ -109,6 +112,9 @@ final class RestoreLosses {
                         roomsNotUndone.note(
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"
                                         + " have changed those before the restored time are gone"),
+                        roomsAcrossRecovery.note(
+                                "check the participants and settings of rooms in which messages after a"
+                                        + " forced recovery are gone; those may have changed them"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"
                                 + " around the restored time, perhaps before it"),
                         trimmedAtUnknownTime.note("messages come back that were trimmed between the two increments"

@@ -49,7 +49,7 @@ record RestorePlan(
      * @param files a full copy and the files that continue it
      * @param settled the last of them that lies wholly within the restored time
      * @param removals the one whose channels say which messages of it and of earlier files are gone
-     * @param recovery leads from the last of the files to the newest file of the shard, whose removals also apply
+     * @param recoveries lead from the last of the files to each later history of the shard, whose removals also apply
      * @param removalsMillis the gaps of {@code removals} cover every deletion before this time; 0 without that file
      * @param kept what the first of the files lacks of the time before it, if it is a copy after a lossy recovery
      */
@@ -57,12 +57,12 @@ record RestorePlan(
             List<ShardFile> files,
             Optional<ShardFile> settled,
             Optional<ShardFile> removals,
-            Optional<EpochChange> recovery,
+            List<EpochChange> recoveries,
             long removalsMillis,
             Optional<KeptMessages> kept) {
 
         Shard withKept(Optional<KeptMessages> messages) {
-            return new Shard(files, settled, removals, recovery, removalsMillis, messages);
+            return new Shard(files, settled, removals, recoveries, removalsMillis, messages);
         }
 
         /** How many of the files lie wholly within the restored time. */
@@ -74,13 +74,13 @@ record RestorePlan(
         List<RemovalTable.Source> removalSources() {
             List<RemovalTable.Source> sources = new ArrayList<>();
             removals.ifPresent(file -> sources.add(file::forEachChannel));
-            recovery.ifPresent(change -> sources.add(change::forEachRemoval));
+            recoveries.forEach(change -> sources.add(change::forEachRemoval));
             return sources;
         }
 
         /** Whether some of them were recorded after the restored time. */
         boolean hasLaterRemovals() {
-            return recovery.isPresent() || !removals.equals(settled);
+            return !recoveries.isEmpty() || !removals.equals(settled);
         }
 
         /** Whether the last file reaches beyond the restored time, and its removals do not apply. */
@@ -229,15 +229,24 @@ record RestorePlan(
                             : ShardHistory.latest(files, times, until, note));
             Version holder = generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment);
-            if (shards.get(shard).recovery().isPresent() && !beforeRecovery.contains(holder)) {
+            if (shards.get(shard).last().epoch() != files.get(files.size() - 1).epoch()
+                    && !beforeRecovery.contains(holder)) {
                 beforeRecovery.add(holder);
             }
         }
         List<ConsumerGroup> groups = new ArrayList<>(version.record.getGroupsList());
         for (Version earlier : beforeRecovery) {
-            spec = RestoredSettings.acrossRecovery(earlier.record.getSpec(), spec, notes::add);
-            RestoredGroups.addMissing(earlier.record.getGroupsList(), groups, notes::add);
+            spec = RestoredSettings.withAccessOf(earlier.record.getSpec(), spec, notes::add);
+            if (!options.undoRemovals()) {
+                spec = RestoredSettings.acrossRecovery(earlier.record.getSpec(), spec, notes::add);
+                RestoredGroups.prefer(earlier.record.getGroupsList(), groups, notes::add);
+            }
         }
+        history.stream()
+                .filter(each -> each.timeMillis <= until)
+                .findFirst()
+                .filter(version::isOfSameNamespace)
+                .ifPresent(then -> RestoredGroups.noteLeftOut(then.record.getGroupsList(), groups, notes::add));
         return new RestorePlan(
                 spec, groups, shards, !exists(last, version.record), version.timeMillis, lastIncrement, notes);
     }

@@ -97,8 +97,8 @@ final class RestoreRun {
     private void checkBlocks(List<RestorePlan> plans) {
         Stream<ShardFile> afterRecoveries = plans.stream()
                 .flatMap(plan -> plan.shards().stream())
-                .flatMap(shard -> shard.recovery().stream())
-                .map(EpochChange::after);
+                .flatMap(shard -> shard.recoveries().stream())
+                .flatMap(change -> change.later().stream());
         try (FileThreads readers = FileThreads.readers()) {
             readers.forEach(
                     Stream.concat(plans.stream().flatMap(RestorePlan::files), afterRecoveries)

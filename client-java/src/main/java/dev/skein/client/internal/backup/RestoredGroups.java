@@ -113,15 +113,34 @@ final class RestoredGroups {
         return notes;
     }
 
-    /** Adds the groups from before a forced recovery, which may have lost their creation. */
-    static void addMissing(List<ConsumerGroup> earlier, List<ConsumerGroup> groups, Consumer<String> note) {
+    /**
+     * Takes the groups from before a forced recovery. It may have lost their creation, and the earlier history has no
+     * progress of a later group of the same name.
+     */
+    static void prefer(List<ConsumerGroup> earlier, List<ConsumerGroup> groups, Consumer<String> note) {
         for (ConsumerGroup group : earlier) {
-            String name = group.getSpec().getName();
-            if (groups.stream().noneMatch(each -> each.getSpec().getName().equals(name))) {
+            if (groups.stream()
+                    .noneMatch(each -> each.getId() == group.getId()
+                            && each.getGeneration() == group.getGeneration()
+                            && hasNameOf(each, group))) {
+                groups.removeIf(each -> hasNameOf(each, group));
                 groups.add(group);
-                note.accept("consumer group " + name + " is from before a forced recovery; later increments lack it");
+                note.accept("consumer group " + group.getSpec().getName() + " is as it was before a forced recovery");
             }
         }
+    }
+
+    /** Names the groups of the restored time that the restore lacks. */
+    static void noteLeftOut(List<ConsumerGroup> then, List<ConsumerGroup> restored, Consumer<String> note) {
+        then.stream()
+                .filter(group -> restored.stream().noneMatch(each -> hasNameOf(each, group)))
+                .forEach(
+                        group -> note.accept("consumer group " + group.getSpec().getName()
+                                + " is left out, because the last increment lacks it; undo removals to get it"));
+    }
+
+    private static boolean hasNameOf(ConsumerGroup one, ConsumerGroup other) {
+        return one.getSpec().getName().equals(other.getSpec().getName());
     }
 
     /** Names the groups that differ in the increment after the one whose groups are restored. */

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * hold, so that a restore lets no removed user back in. If removals are undone, a room is as the last increment before
  * that time has it, except for what {@link LateChanges} have changed. Erased users stay out in any case.
  */
-record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late) {
+record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late, RestoreLosses losses) {
 
     /** Passes on a record without its room. One that has only participants is left out. */
     static void withoutRoom(ChannelState channel, Consumer<ChannelState> target) {
@@ -27,9 +27,11 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
     /** Passes on records that have only a room or its participants. A shard keeps the first settings that it gets. */
     void forEach(Consumer<ChannelState> target) {
         ShardFile newest = plan.last();
-        if (plan.recovery().isPresent()) {
+        if (!plan.recoveries().isEmpty()) {
             RoomsBeforeRecovery.forEach(
-                    plan.recovery().get(),
+                    newest,
+                    plan.recoveries(),
+                    losses.roomsAcrossRecovery,
                     part -> copy(newest, part, channel -> true, (channel, user) -> Optional.of(user), target));
             return;
         }

@@ -1,8 +1,11 @@
 package dev.skein.client.internal.backup;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.skein.proto.admin.v1.EdgeClients;
+import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Retention;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -45,6 +48,36 @@ final class RestoredSettings {
         }
         compare(spec.build(), earlier, "before a forced recovery", note);
         return spec.build();
+    }
+
+    /** A recovery may have lost a restriction of users' access, so each is the stricter one of both. */
+    static NamespaceSpec withAccessOf(NamespaceSpec earlier, NamespaceSpec later, Consumer<String> note) {
+        EdgeOptions old = earlier.getEdge();
+        EdgeOptions now = later.getEdge();
+        EdgeOptions.Builder edge = now.toBuilder()
+                .setSubscribe(stricter(old.getSubscribe(), now.getSubscribe()))
+                .setPublish(stricter(old.getPublish(), now.getPublish()))
+                .setPresence(stricter(old.getPresence(), now.getPresence()))
+                .setHistory(stricter(old.getHistory(), now.getHistory()));
+        if (old.getUserLimited()) {
+            edge.setUserLimited(true);
+        }
+        if (edge.build().equals(now)) {
+            return later;
+        }
+        note.accept(
+                later.getName() + " has the stricter of each edge permission from before and after a forced recovery");
+        return later.toBuilder().setEdge(edge).build();
+    }
+
+    /** An earlier {@code OFF} counts as {@code NOBODY}, which fits any of the other options. */
+    private static EdgeClients stricter(EdgeClients earlier, EdgeClients later) {
+        if (EnumSet.of(earlier, later)
+                .equals(EnumSet.of(EdgeClients.EDGE_CLIENTS_USERS, EdgeClients.EDGE_CLIENTS_SUBSCRIBERS))) {
+            return EdgeClients.EDGE_CLIENTS_SUBSCRIBED_USERS;
+        }
+        EdgeClients old = earlier == EdgeClients.EDGE_CLIENTS_OFF ? EdgeClients.EDGE_CLIENTS_NOBODY : earlier;
+        return old != EdgeClients.EDGE_CLIENTS_ANYONE && old.getNumber() > later.getNumber() ? old : later;
     }
 
     /** Notes the settings in which the restored namespace differs from another state of it, except for retention. */

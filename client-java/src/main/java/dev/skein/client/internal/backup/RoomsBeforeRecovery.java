@@ -1,97 +1,164 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.client.v1.RoomRole;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.proto.replication.v1.RoomRecord;
-import java.util.Comparator;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The rooms of the history before a lossy recovery. The later history may only take access away: its joins and roles
- * concern other messages, and it may lack bans that the recovery lost. The heap holds one room's participants.
+ * The rooms of the history before a lossy recovery. A later history may only take access away: its joins and roles
+ * concern other messages. It also lacks the changes that were lost, so its record of a user counts only if one of its
+ * own messages has changed that, or may have. The heap holds those changes, and one room's participants.
  */
-final class RoomsBeforeRecovery {
+final class RoomsBeforeRecovery implements AutoCloseable {
 
-    private RoomsBeforeRecovery() {}
+    /** What a later history has copied of one channel since the recovery. */
+    private static final class Since {
+        final Set<String> users = new HashSet<>();
+        boolean settings;
+        long messages;
+    }
 
-    /** Passes on the old epoch's records of each room, with the later epoch's restrictions. */
-    static void forEach(EpochChange change, Consumer<ChannelState> target) {
-        try (ChannelCursor before = ChannelCursor.withParticipants(change.before());
-                ChannelCursor after = ChannelCursor.withParticipants(change.after())) {
-            change.forEachKeptSerial((old, kept) -> {
+    private final ChannelCursor rooms;
+    private final Map<String, Since> since = new HashMap<>();
+
+    /** By old room, the last serial that the recovery has certainly kept, and the last that it may have kept. */
+    private final Map<String, Long> shared = new HashMap<>();
+
+    private final Map<String, Long> kept = new HashMap<>();
+
+    private RoomsBeforeRecovery(EpochChange change) {
+        change.forEachSharedSerial((old, serial) -> remember(old, serial, shared));
+        change.forEachKeptSerial((old, serial) -> remember(old, serial, kept));
+        ShardFile.forEachRun(change.later(), run -> {
+            if (run.getTimeMs() > change.before().record().getTimeMs() && kept.containsKey(run.getChannel())) {
+                Since channel = since.computeIfAbsent(run.getChannel(), name -> new Since());
+                for (int i = 0; i < run.getBodiesCount(); i++) {
+                    add(MessageBody.parseFrom(run.getBodies(i)), channel);
+                }
+            }
+        });
+        rooms = ChannelCursor.withParticipants(change.after());
+    }
+
+    /**
+     * Passes on the records of each room in a file, with the restrictions of the later histories.
+     *
+     * @param unsure counts the rooms in which a later history lacks messages, and differs from the file
+     */
+    static void forEach(ShardFile file, List<EpochChange> changes, Shortfall unsure, Consumer<ChannelState> target) {
+        List<RoomsBeforeRecovery> later = new ArrayList<>();
+        try (ChannelCursor before = ChannelCursor.withParticipants(file)) {
+            changes.forEach(change -> later.add(new RoomsBeforeRecovery(change)));
+            file.forEachChannel(old -> {
                 if (old.hasRoom()) {
-                    // A room whose creation was lost has only its name in common with a later one.
-                    List<ChannelState> later = kept == 0 ? List.of() : after.find(old.getChannelBytes());
-                    restrict(before.find(old.getChannelBytes()), later, kept, target);
+                    RoomRecord.Builder room = old.getRoom().toBuilder();
+                    Map<String, ParticipantRecord> users = participants(before.find(old.getChannelBytes()));
+                    later.forEach(history -> history.restrict(old, room, users, unsure));
+                    ChannelState part = ChannelState.newBuilder()
+                            .setChannel(old.getChannel())
+                            .build();
+                    target.accept(part.toBuilder().setRoom(room).build());
+                    users.values()
+                            .forEach(user -> target.accept(
+                                    part.toBuilder().addParticipants(user).build()));
                 }
             });
+        } finally {
+            later.forEach(RoomsBeforeRecovery::close);
         }
     }
 
-    private static void restrict(
-            List<ChannelState> old, List<ChannelState> later, long kept, Consumer<ChannelState> target) {
-        Map<String, ParticipantRecord> laterUsers = new HashMap<>();
-        later.forEach(part -> part.getParticipantsList().forEach(each -> laterUsers.put(each.getUser(), each)));
-        ChannelState room =
-                ChannelState.newBuilder().setChannel(old.get(0).getChannel()).build();
-        target.accept(
-                room.toBuilder().setRoom(settings(old.get(0).getRoom(), later)).build());
-        for (ChannelState part : old) {
-            ChannelState.Builder restricted = room.toBuilder();
-            for (ParticipantRecord each : part.getParticipantsList()) {
-                ParticipantRecord now = Optional.ofNullable(laterUsers.remove(each.getUser()))
-                        .orElse(ParticipantRecord.getDefaultInstance());
-                participant(each, now, kept).ifPresent(restricted::addParticipants);
-            }
-            target.accept(restricted.build());
-        }
-        laterUsers.values().stream()
-                .flatMap(each -> excluded(each).stream())
-                .sorted(Comparator.comparing(ParticipantRecord::getUser))
-                .forEach(each ->
-                        target.accept(room.toBuilder().addParticipants(each).build()));
+    @Override
+    public void close() {
+        rooms.close();
     }
 
-    private static RoomRecord settings(RoomRecord old, List<ChannelState> later) {
-        if (later.isEmpty() || !later.get(0).hasRoom()) {
-            return old;
+    private static void remember(ChannelState old, long serial, Map<String, Long> serials) {
+        if (old.hasRoom()) {
+            serials.put(old.getChannel(), serial);
         }
+    }
+
+    private static void add(MessageBody body, Since channel) {
+        channel.messages++;
+        RoomAction action = body.getChange().getRoom().getAction();
+        if (action == RoomAction.ROOM_ACTION_UPDATE) {
+            channel.settings = true;
+        } else if (ChangeKinds.isOfRoom(body.getChange()) && action != RoomAction.ROOM_ACTION_MARK_UNREAD) {
+            channel.users.add(RoomChanges.subject(body));
+        }
+    }
+
+    private void restrict(
+            ChannelState old, RoomRecord.Builder room, Map<String, ParticipantRecord> users, Shortfall unsure) {
+        String name = old.getChannel();
+        List<ChannelState> later = rooms.find(old.getChannelBytes());
+        long lastKept = kept.getOrDefault(name, 0L);
+        // If its creation was lost, a room has only its name in common with a later one. That identifies a direct one.
+        if (later.isEmpty() || !later.get(0).hasRoom() || (lastKept == 0 && !room.getDirect())) {
+            return;
+        }
+        Since changed = since.getOrDefault(name, new Since());
+        boolean incomplete = changed.messages < later.get(0).getLastSerial() - shared.getOrDefault(name, 0L);
         RoomRecord now = later.get(0).getRoom();
-        return old.toBuilder()
-                .setOpen(old.getOpen() && now.getOpen())
-                .setHideHistory(old.getHideHistory() || now.getHideHistory())
-                .build();
-    }
-
-    /** @param now the default instance if the later epoch has no record */
-    private static Optional<ParticipantRecord> participant(ParticipantRecord old, ParticipantRecord now, long kept) {
-        ParticipantRecord.Builder both = old.toBuilder()
-                .setMutedUntilMs(Math.max(old.getMutedUntilMs(), now.getMutedUntilMs()))
-                .setBanned(old.getBanned() || now.getBanned())
-                .setStaysOut(old.getStaysOut() || now.getStaysOut());
-        // The later epoch never had a participant whose join was lost, so it has not removed them either.
-        if (old.getJoinedSerial() <= kept) {
-            both.setRoleValue(Math.min(old.getRoleValue(), now.getRoleValue()));
+        boolean wasOpen = room.getOpen();
+        if (changed.settings || incomplete) {
+            room.setOpen(wasOpen && now.getOpen()).setHideHistory(room.getHideHistory() || now.getHideHistory());
         }
-        return both.getBanned() || both.getRole() == RoomRole.ROOM_ROLE_UNSPECIFIED
-                ? excluded(both.build())
-                : Optional.of(both.build());
+        boolean differs = wasOpen != room.getOpen();
+        Map<String, ParticipantRecord> laterUsers = participants(later);
+        Set<String> names = new HashSet<>(incomplete ? users.keySet() : changed.users);
+        names.addAll(incomplete ? laterUsers.keySet() : Set.of());
+        for (String user : names) {
+            ParticipantRecord none =
+                    ParticipantRecord.newBuilder().setUser(user).build();
+            ParticipantRecord then = users.getOrDefault(user, none);
+            ParticipantRecord laterRecord = laterUsers.getOrDefault(user, none);
+            // A later history does not list a user whose join was lost, although it has not removed them.
+            boolean roleCounts = changed.users.contains(user) || then.getJoinedSerial() <= lastKept;
+            users.compute(user, (key, unused) -> restricted(then, laterRecord, roleCounts)
+                    .orElse(null));
+            differs |= !changed.users.contains(user) && !then.equals(laterRecord);
+        }
+        unsure.add(name, incomplete && differs ? 1 : 0);
     }
 
-    /** What a room must keep of a user who does not take part. */
-    private static Optional<ParticipantRecord> excluded(ParticipantRecord user) {
-        return user.getBanned() || user.getStaysOut() || user.getMutedUntilMs() != 0
-                ? Optional.of(ParticipantRecord.newBuilder()
-                        .setUser(user.getUser())
-                        .setBanned(user.getBanned())
-                        .setStaysOut(user.getStaysOut())
-                        .setMutedUntilMs(user.getMutedUntilMs())
-                        .build())
-                : Optional.empty();
+    private static Map<String, ParticipantRecord> participants(List<ChannelState> records) {
+        Map<String, ParticipantRecord> users = new TreeMap<>();
+        records.forEach(part -> part.getParticipantsList().forEach(each -> users.put(each.getUser(), each)));
+        return users;
+    }
+
+    /** Empty if the room need not remember the user. */
+    private static Optional<ParticipantRecord> restricted(
+            ParticipantRecord old, ParticipantRecord later, boolean roleCounts) {
+        ParticipantRecord limits = ParticipantRecord.newBuilder()
+                .setUser(old.getUser())
+                .setMutedUntilMs(Math.max(old.getMutedUntilMs(), later.getMutedUntilMs()))
+                .setBanned(old.getBanned() || later.getBanned())
+                .setStaysOut(old.getStaysOut() || later.getStaysOut())
+                .build();
+        int role = roleCounts ? Math.min(old.getRoleValue(), later.getRoleValue()) : old.getRoleValue();
+        if (!limits.getBanned() && role != RoomRole.ROOM_ROLE_UNSPECIFIED_VALUE) {
+            return Optional.of(
+                    old.toBuilder().mergeFrom(limits).setRoleValue(role).build());
+        }
+        return Optional.of(limits)
+                .filter(user -> user.getBanned() || user.getStaysOut() || user.getMutedUntilMs() != 0);
     }
 }

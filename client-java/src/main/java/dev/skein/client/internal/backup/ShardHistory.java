@@ -4,7 +4,9 @@ import dev.skein.client.backup.BackupException;
 import dev.skein.client.internal.backup.RestorePlan.Shard;
 import dev.skein.client.internal.backup.format.ShardFile;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -69,64 +71,60 @@ final class ShardHistory {
 
     /** The history that the shard had at the time, with every removal that the backup knows. */
     static Shard latest(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
-        int newest = all.size() - 1;
-        int last = newest;
-        for (int i = newest; i > 0; i--) {
+        int last = all.size() - 1;
+        Deque<List<ShardFile>> later = new ArrayDeque<>();
+        for (int i = last; i > 0; i--) {
             if (all.get(i).isFull()
                     && precedesLoss(new EpochChange(all.get(i - 1), List.of(all.get(i))), until, note)) {
+                later.addFirst(chain(all, last));
                 last = i - 1;
             }
         }
         List<ShardFile> files = chain(all, last);
         int settled = lastSettled(files, until);
-        Optional<EpochChange> recovery =
-                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), chain(all, newest)));
-        recovery.stream()
-                .flatMap(change -> change.maybeRemoved()
-                        .note("restores messages whose serials were removed after the recovery; the backup cannot show"
-                                + " whether those were the same messages"))
-                .forEach(note);
+        ShardFile end = all.get(last);
+        List<EpochChange> recoveries =
+                later.stream().map(history -> new EpochChange(end, history)).toList();
+        if (!recoveries.isEmpty()) {
+            note.accept(beforeRecovery(end) + "; later deletions apply only to messages that the recovery kept");
+            recoveries
+                    .get(recoveries.size() - 1)
+                    .maybeRemoved()
+                    .note("restores messages whose serials were removed after the recovery; the backup cannot show"
+                            + " whether those were the same messages")
+                    .forEach(note);
+        }
         int full = last + 1 - files.size();
         return new Shard(
                 files,
                 settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
                 Optional.of(all.get(last)),
-                recovery,
+                recoveries,
                 times.get(last),
                 settled < 0 && full > 0 && all.get(full - 1).record().getTimeMs() <= until
                         ? kept(all, full, note)
                         : Optional.empty());
     }
 
-    /** Whether a recovery after the restored time lost messages or removals. */
+    /** Whether a recovery that {@link #joined} has not bridged lies after the restored time. If not, notes its losses. */
     private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
-        boolean precedes = !change.hasContinuedAt(until);
-        long lost;
-        boolean certain;
-        Shortfall revived;
-        try {
-            lost = change.lostSerials();
-            certain = change.hasLostSerials();
-            revived = change.revived();
-        } catch (BackupException damaged) {
-            if (precedes) {
-                throw damaged;
-            }
-            note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
-            return false;
-        }
-        if (precedes && (lost > 0 || !revived.isEmpty())) {
-            note.accept(beforeRecovery(change.before())
-                    + "; later deletions apply only to messages that the recovery kept");
+        if (!change.hasContinuedAt(until)) {
             return true;
         }
-        if (lost > 0) {
-            note.accept((certain ? "" : "may have ") + "lost up to " + lost
-                    + " backed-up messages in a forced recovery; to get them, restore until "
-                    + timeOf(change.before()));
+        try {
+            long lost = change.lostSerials();
+            if (lost > 0) {
+                note.accept((change.hasLostSerials() ? "" : "may have ") + "lost up to " + lost
+                        + " backed-up messages in a forced recovery; to get them, restore until "
+                        + timeOf(change.before()));
+            }
+            change.revived()
+                    .note(
+                            "got removed messages back in a forced recovery; delete them again, unless that has been done")
+                    .forEach(note);
+        } catch (BackupException damaged) {
+            note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
         }
-        revived.note("got removed messages back in a forced recovery; delete them again, unless that has been done")
-                .forEach(note);
         return false;
     }
 
@@ -145,7 +143,7 @@ final class ShardHistory {
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
         if (file.isPresent() && !continued && settled + 1 < all.size()) {
             EpochChange change = new EpochChange(file.get(), List.of(all.get(settled + 1)));
-            if (change.hasContinuedAt(until) && !precedesLoss(change, until, note)) {
+            if (!precedesLoss(change, until, note)) {
                 note.accept("has no increment between a forced recovery and the restored time, so changes to rooms"
                         + " before the next one are not undone; to get the history before the recovery, restore until "
                         + timeOf(file.get()));
@@ -158,7 +156,7 @@ final class ShardHistory {
                 chain(all, settled < 0 || continued ? settled + 1 : settled),
                 file,
                 file,
-                Optional.empty(),
+                List.of(),
                 settled < 0 ? 0 : times.get(settled),
                 Optional.empty());
     }

@@ -114,7 +114,7 @@ final class SourceShard implements AutoCloseable {
         Consumer<ChannelState> exempting =
                 channel -> RestoredRooms.withoutRoom(channel, rest -> earlier.exempt(rest, target));
         ShardSummary summary = readFilesChannels(exempting);
-        plan.recovery().ifPresent(change -> change.forEachRemoval(exempting));
+        plan.recoveries().forEach(change -> change.forEachRemoval(exempting));
         return summary;
     }
 

@@ -63,9 +63,14 @@ public record ShardFile(
         return record.getHeader().getAfterIndex() == 0 && repeatedRuns.isEmpty();
     }
 
+    /** The shard's epoch. */
+    public long epoch() {
+        return record.getHeader().getEpoch();
+    }
+
     /** Whether the shard has had a forced recovery, which may have brought back what had been removed. */
     public boolean followsRecovery() {
-        return record.getHeader().getEpoch() != record.getHeader().getNamespaceEpoch();
+        return epoch() != record.getHeader().getNamespaceEpoch();
     }
 
     /** This full copy without its first runs, which the files before it have too. */
