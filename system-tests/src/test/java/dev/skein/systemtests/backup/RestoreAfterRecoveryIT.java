@@ -152,6 +152,7 @@ class RestoreAfterRecoveryIT {
                                 .withChanges()
                                 .withParticipants()));
                 change(client, "rooms:a", RoomChange.create(), add("eve"), add("removed"), add("stays"));
+                change(client, "rooms:c", RoomChange.create(), add("heir"));
                 put(client, "v0");
                 await(client.backups().create(backup, BackupOptions.defaults()));
                 put(client, "v1");
@@ -186,6 +187,8 @@ class RestoreAfterRecoveryIT {
     private void checkOwnState(SkeinClient client, Instant beforeLoss) {
         change(client, "rooms:a", remove("removed"), ban("banned"), add("newcomer"), add("again"), remove("again"));
         change(client, "rooms:b", RoomChange.create(), add("eve"), ban("bob"));
+        change(client, "rooms:a", RoomChange.mute("stays", Duration.ofMillis(1)));
+        change(client, "rooms:c", RoomChange.setRole("heir", RoomRole.OWNER), RoomChange.leave());
         publish(client, "kv:other", "new");
         await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.latest()));
         Instant afterLoss = SingleNodeBackups.moment();
@@ -204,6 +207,7 @@ class RestoreAfterRecoveryIT {
 
         assertEquals(List.of("ann", "lost", "stays"), users(client, "old-rooms:a"));
         await(client.rooms().forUser("stays").change("old-rooms:a", add("by the new owner")));
+        await(client.rooms().forUser("heir").change("old-rooms:c", add("by the heir")));
         assertTrue(rooms.notes().toString().contains("stricter of each edge permission"), rooms::toString);
         assertEquals(List.of("ann", "bob"), users(client, "old-rooms:b"));
         assertEquals("SUPERSEDED SUPERSEDED lost", texts(client, "old:key"));

@@ -2,6 +2,7 @@ package dev.skein.client.internal.backup;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.skein.proto.admin.v1.EdgeClients;
+import dev.skein.proto.admin.v1.EdgeGrant;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Retention;
@@ -39,14 +40,23 @@ final class RestoredSettings {
 
     /** For the history before a lossy recovery, which may have lost the settings that its messages need. */
     static NamespaceSpec acrossRecovery(NamespaceSpec earlier, NamespaceSpec later, Consumer<String> note) {
-        boolean changes = earlier.getChanges() || later.getChanges();
-        NamespaceSpec.Builder spec = later.toBuilder().setChanges(changes);
+        NamespaceSpec.Builder spec = later.toBuilder();
         if (!earlier.getRetention().equals(later.getRetention())) {
-            spec.setRetention(looser(earlier.getRetention(), later.getRetention(), changes));
+            spec.setRetention(looser(earlier.getRetention(), later.getRetention(), later.getChanges()));
             note.accept(later.getName()
                     + " has the looser of each retention limit from before and after a forced recovery");
         }
         compare(spec.build(), earlier, "before a forced recovery", note);
+        return spec.build();
+    }
+
+    /** Changes cannot be switched off, but a recovery may have lost that they were switched on. */
+    static NamespaceSpec withChangesOf(NamespaceSpec earlier, NamespaceSpec later) {
+        if (!earlier.getChanges() || later.getChanges()) {
+            return later;
+        }
+        NamespaceSpec.Builder spec = later.toBuilder().setChanges(true);
+        spec.getRetentionBuilder().clearLatestPerKey();
         return spec.build();
     }
 
@@ -59,6 +69,10 @@ final class RestoredSettings {
                 .setPublish(stricter(old.getPublish(), now.getPublish()))
                 .setPresence(stricter(old.getPresence(), now.getPresence()))
                 .setHistory(stricter(old.getHistory(), now.getHistory()));
+        boolean offEnded = old.getHistory() == EdgeClients.EDGE_CLIENTS_OFF && now.getHistory() != old.getHistory();
+        if (offEnded || old.getRecovery() == EdgeGrant.EDGE_GRANT_NEVER) {
+            edge.setRecovery(EdgeGrant.EDGE_GRANT_NEVER);
+        }
         if (old.getUserLimited()) {
             edge.setUserLimited(true);
         }

@@ -29,6 +29,10 @@ final class RoomsBeforeRecovery implements AutoCloseable {
     /** What a later history has copied of one channel since the recovery. */
     private static final class Since {
         final Set<String> users = new HashSet<>();
+
+        /** Those of the users whose role a change has set or ended. */
+        final Set<String> roles = new HashSet<>();
+
         boolean settings;
         long messages;
     }
@@ -101,6 +105,9 @@ final class RoomsBeforeRecovery implements AutoCloseable {
             channel.settings = true;
         } else if (ChangeKinds.isOfRoom(body.getChange()) && action != RoomAction.ROOM_ACTION_MARK_UNREAD) {
             channel.users.add(RoomChanges.subject(body));
+            if (action != RoomAction.ROOM_ACTION_MUTE && action != RoomAction.ROOM_ACTION_UNBAN) {
+                channel.roles.add(RoomChanges.subject(body));
+            }
         }
     }
 
@@ -130,12 +137,23 @@ final class RoomsBeforeRecovery implements AutoCloseable {
             ParticipantRecord then = users.getOrDefault(user, none);
             ParticipantRecord laterRecord = laterUsers.getOrDefault(user, none);
             // A later history does not list a user whose join was lost, although it has not removed them.
-            boolean roleCounts = changed.users.contains(user) || then.getJoinedSerial() <= lastKept;
+            boolean roleCounts = changed.roles.contains(user) || (incomplete && then.getJoinedSerial() <= lastKept);
             users.compute(user, (key, unused) -> restricted(then, laterRecord, roleCounts)
                     .orElse(null));
             differs |= !changed.users.contains(user) && !then.equals(laterRecord);
         }
         unsure.add(name, incomplete && differs ? 1 : 0);
+        keepAnOwner(users, laterUsers);
+    }
+
+    /** After a later handover, the earlier owner has left. Their successors take over, if they are participants. */
+    private static void keepAnOwner(Map<String, ParticipantRecord> users, Map<String, ParticipantRecord> later) {
+        if (users.values().stream().noneMatch(user -> user.getRole() == RoomRole.ROOM_ROLE_OWNER)) {
+            users.replaceAll((name, user) -> user.getRole() != RoomRole.ROOM_ROLE_UNSPECIFIED
+                            && later.getOrDefault(name, user).getRole() == RoomRole.ROOM_ROLE_OWNER
+                    ? user.toBuilder().setRole(RoomRole.ROOM_ROLE_OWNER).build()
+                    : user);
+        }
     }
 
     private static Map<String, ParticipantRecord> participants(List<ChannelState> records) {
