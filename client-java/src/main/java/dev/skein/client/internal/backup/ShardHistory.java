@@ -106,7 +106,7 @@ final class ShardHistory {
                         : Optional.empty());
     }
 
-    /** Whether a recovery that {@link #joined} has not bridged lies after the restored time. If not, notes its losses. */
+    /** Whether a lossy recovery lies after the restored time. If not, notes its losses. */
     private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
         if (!change.hasContinuedAt(until)) {
             return true;
@@ -119,8 +119,8 @@ final class ShardHistory {
                         + timeOf(change.before()));
             }
             change.revived()
-                    .note(
-                            "got removed messages back in a forced recovery; delete them again, unless that has been done")
+                    .note("got removed messages back in a forced recovery; delete them again, unless that has been"
+                            + " done")
                     .forEach(note);
         } catch (BackupException damaged) {
             note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
