@@ -239,7 +239,8 @@ public final class SkeinServer implements AutoCloseable {
             role.join();
             phases.end("storage");
             cleanup.add(discovery.follow(replication, router, house));
-            Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
+            Bootstrap bootstrap =
+                    new Bootstrap(config.cluster(), replication, directory::isComplete, control, house.timed());
             bootstrap.start();
 
             failed.thenRun(bootstrap::cancel);

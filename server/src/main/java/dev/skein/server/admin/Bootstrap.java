@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ public final class Bootstrap {
 
     private final ClusterConfig cluster;
     private final Replication replication;
+    private final BooleanSupplier hasControlState;
     private final ControlPlane control;
     private final ScheduledExecutorService house;
     private final CountDownLatch complete = new CountDownLatch(1);
@@ -45,7 +47,12 @@ public final class Bootstrap {
     private int levelWaits;
 
     public Bootstrap(
-            ClusterConfig cluster, Replication replication, ControlPlane control, ScheduledExecutorService house) {
+            ClusterConfig cluster,
+            Replication replication,
+            BooleanSupplier hasControlState,
+            ControlPlane control,
+            ScheduledExecutorService house) {
+        this.hasControlState = hasControlState;
         this.cluster = cluster;
         this.replication = replication;
         this.control = control;
@@ -57,7 +64,8 @@ public final class Bootstrap {
     }
 
     /**
-     * Waits until this node knows all configured namespaces, so that no client is told that one of them doesn't exist.
+     * Waits until this node has the control state, with all configured namespaces, so that no client is told that one
+     * of them doesn't exist.
      *
      * @return false when they aren't known in time; the node goes on and knows them later
      */
@@ -77,10 +85,10 @@ public final class Bootstrap {
 
     private void step() {
         Optional<NamespaceSpec> missing = missingNamespace(replication.control());
-        if (missing.isEmpty()) {
+        if (missing.isEmpty() && hasControlState.getAsBoolean()) {
             warnOfMissingReplicas(replication.control());
             complete.countDown();
-        } else if (control.leads() && !awaitsFeatureLevel()) {
+        } else if (missing.isPresent() && control.leads() && !awaitsFeatureLevel()) {
             create(missing.get());
         } else {
             again(PAUSE_MILLIS_MIN);

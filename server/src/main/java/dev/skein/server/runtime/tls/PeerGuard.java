@@ -78,7 +78,7 @@ final class PeerGuard implements ServerInterceptor {
             return Optional.of("RPC: unknown (expected: one of the peer port)");
         }
         return rules.problemAsNode(peer.get())
-                .or(() -> RpcPolicies.mayCall(RpcPolicy.Role.JOINING, method) || rules.isMember(peer.get())
+                .or(() -> rules.mayCall(peer.get(), method)
                         ? Optional.empty()
                         : Optional.of("node: " + peer.get().name() + " (expected: a member of the cluster)"));
     }

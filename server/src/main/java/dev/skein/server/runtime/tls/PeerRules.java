@@ -3,6 +3,10 @@ package dev.skein.server.runtime.tls;
 import dev.skein.core.Checks;
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.core.tls.PeerIdentity.Role;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.server.runtime.rpc.RpcPolicies;
+import dev.skein.server.runtime.rpc.RpcPolicy;
+import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,6 +46,18 @@ public record PeerRules(String cluster, List<String> regions, PeerMembership mem
     /** Whether a node that passed {@link #problemAsNode} is a member, and not only one that may become one. */
     boolean isMember(PeerIdentity peer) {
         return members.regionOf(peer.name()).isPresent() || !members.isComplete();
+    }
+
+    /**
+     * Whether such a node may call this RPC of the peer port. Before it has the control state, this node must accept an
+     * unknown leader's log, but no administration.
+     */
+    boolean mayCall(PeerIdentity peer, MethodDescriptor<?, ?> method) {
+        boolean administers = RpcPolicies.ofAdmin(method).isPresent()
+                || method.getFullMethodName()
+                        .equals(NodeServiceGrpc.getProposeControlMethod().getFullMethodName());
+        return RpcPolicies.mayCall(RpcPolicy.Role.JOINING, method)
+                || (administers ? members.regionOf(peer.name()).isPresent() : isMember(peer));
     }
 
     private Optional<String> problemWithCluster(PeerIdentity peer) {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.tls.PeerIdentity;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,16 @@ class PeerRulesTest {
         complete = false;
 
         assertTrue(rules.isMember(NEWCOMER));
+    }
+
+    @Test
+    void anUnknownNodeNeverAdministers() {
+        complete = false;
+
+        assertTrue(rules.mayCall(NEWCOMER, RaftLinkGrpc.getLinkMethod()));
+        assertTrue(rules.mayCall(MEMBER, AdminGrpc.getCreateKeyMethod()));
+        assertFalse(rules.mayCall(NEWCOMER, AdminGrpc.getCreateKeyMethod()));
+        assertFalse(rules.mayCall(NEWCOMER, NodeServiceGrpc.getProposeControlMethod()));
     }
 
     @Test
