@@ -82,7 +82,11 @@ record SectionApplier(
         }
         boolean ofUser = section.owner() != 0 && progress.hasLevel(FeatureLevel.IDENTITY);
         SequenceVerdict verdict = producers.check(
-                section, marks, (message, mark) -> ofUser && SectionShape.hadMark(section, message, mark));
+                section,
+                marks,
+                (message, mark) -> (ofUser && SectionShape.hadMark(section, message, mark))
+                        || (progress.hasLevel(FeatureLevel.CROWDS)
+                                && SectionShape.hasMarkWithoutEpoch(section, message, mark)));
         if (verdict instanceof SequenceVerdict.Refuse refuse) {
             return new PublishOutcome.Refused(refuse.error());
         }

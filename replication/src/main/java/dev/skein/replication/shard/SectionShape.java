@@ -80,10 +80,23 @@ final class SectionShape {
     static boolean hadMark(SectionView section, int ordinal, int mark) {
         MessageBody.Builder body =
                 MessageFields.decode(section.message(ordinal)).toBuilder().clearIdByUser();
-        Section.Builder forms = Section.newBuilder().setEphemeral(section.ephemeral());
-        forms.addChannelsBuilder().addMessages(body.build()).addMessages(body.clearUser());
-        int[] marks = marks(SectionView.of(forms), new ChannelKey[] {section.channelKey(section.partOf(ordinal))});
-        return marks[0] == mark || marks[1] == mark;
+        return markOf(section, ordinal, body) == mark || markOf(section, ordinal, body.clearUser()) == mark;
+    }
+
+    /** Whether a change has this mark without its epoch, which a forced recovery removes from unconfirmed entries. */
+    static boolean hasMarkWithoutEpoch(SectionView section, int ordinal, int mark) {
+        MessageBody.Builder body = MessageFields.decode(section.message(ordinal)).toBuilder();
+        if (body.getChange().getEpoch() == 0) {
+            return false;
+        }
+        body.getChangeBuilder().clearEpoch();
+        return markOf(section, ordinal, body) == mark;
+    }
+
+    private static int markOf(SectionView section, int ordinal, MessageBody.Builder body) {
+        Section.Builder form = Section.newBuilder().setEphemeral(section.ephemeral());
+        form.addChannelsBuilder().addMessages(body);
+        return marks(SectionView.of(form), new ChannelKey[] {section.channelKey(section.partOf(ordinal))})[0];
     }
 
     /** Marks that are made of the channel and the message id alone. */

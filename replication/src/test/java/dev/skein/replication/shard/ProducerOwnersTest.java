@@ -58,6 +58,23 @@ final class ProducerOwnersTest {
     }
 
     @Test
+    void aRetryIsRecognisedAlthoughARecoveryRemovedItsEpoch() {
+        ChangingShard recovered = new ChangingShard(7);
+        recovered.send(ChangingShard.message("ann", "text"));
+        assertEquals("2", sendEdit(recovered, "edited", 0));
+
+        assertEquals("=2", sendEdit(recovered, "edited", 6));
+        assertEquals("SEQUENCE_REUSED", sendEdit(recovered, "other", 6));
+    }
+
+    private static String sendEdit(ChangingShard target, String text, long epoch) {
+        var edit = ChangingShard.change("ann", "edit", 1, text);
+        edit.getChangeBuilder().setEpoch(epoch);
+        return ChangingShard.describe(target.shard.publish(
+                TestShard.bodies(edit.build().toByteString()).setProducer(ALICE).setFirstSequence(1)));
+    }
+
+    @Test
     void aRestoredMessageIdStillBelongsToItsUser() {
         raiseLevel();
         var ofEve = ChangingShard.message("eve", "a").setMessageId("order").setIdByUser(true);
