@@ -109,7 +109,6 @@ class RestoreAfterRecoveryIT {
         await(client.backups().create(backup, BackupOptions.defaults()));
 
         restore(client, "earlier", beforeLoss, "before a forced recovery", "the same messages (1 in default:b)");
-        // The third is the change with which the erasure deleted its message.
         restore(client, "later", afterLoss, "lost up to 3 backed-up messages", "(2 in default:c, default:erased)");
 
         assertEquals("kept DELETED lost", texts(client, "earlier:a"));
@@ -156,6 +155,7 @@ class RestoreAfterRecoveryIT {
                 put(client, "v0");
                 await(client.backups().create(backup, BackupOptions.defaults()));
                 put(client, "v1");
+                put(client, "kv:hidden", "v1");
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             cluster.crash(survivor);
@@ -164,6 +164,8 @@ class RestoreAfterRecoveryIT {
                 change(client, "rooms:a", RoomChange.setRole("stays", RoomRole.OWNER));
                 change(client, "rooms:b", RoomChange.create(), add("bob"));
                 put(client, "lost");
+                put(client, "kv:hidden", "lost");
+                await(client.deletions().delete(Deletion.of("kv:hidden", 2)));
                 await(client.admin()
                         .alterNamespace(NamespaceChange.of("rooms")
                                 .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY))));
@@ -193,6 +195,7 @@ class RestoreAfterRecoveryIT {
         await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.latest()));
         Instant afterLoss = SingleNodeBackups.moment();
         put(client, "nonsense");
+        put(client, "kv:hidden", "nonsense");
         await(client.backups().create(backup, BackupOptions.defaults()));
 
         await(client.groups().delete("jobs"));
@@ -203,7 +206,8 @@ class RestoreAfterRecoveryIT {
                 client.backups().restore(backup, earlier.withNamespace("kv").withNewName("old")));
         RestoreOptions later = RestoreOptions.defaults().withUntil(afterLoss).withNamespace("kv");
         await(client.backups().restore(backup, later.withNewName("until")));
-        await(client.backups().restore(backup, later.withNewName("undone").withUndoRemovals(true)));
+        RestoreReport undone = await(
+                client.backups().restore(backup, later.withNewName("undone").withUndoRemovals(true)));
 
         assertEquals(List.of("ann", "lost", "stays"), users(client, "old-rooms:a"));
         await(client.rooms().forUser("stays").change("old-rooms:a", add("by the new owner")));
@@ -215,6 +219,43 @@ class RestoreAfterRecoveryIT {
         assertTrue(report.notes().toString().contains("looser of each retention limit"), report::toString);
         assertEquals("SUPERSEDED v1", texts(client, "until:key"));
         assertTrue(texts(client, "undone:key").matches("[A-Z]+ v1"));
+        assertTrue(undone.notes().toString().contains("deleted or trimmed (1 in kv:hidden)"), undone::toString);
+    }
+
+    @Test
+    void settingsAndGroupsOutliveARecoveryThatLostNoMessage(@TempDir Path data) throws IOException {
+        try (RunningCluster cluster =
+                aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
+            List<String> survivor = cluster.nodes().subList(0, 1);
+            List<String> lost = cluster.nodes().subList(1, 3);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                publish(client, "a", "private");
+                assertEquals("private", texts(client, "a"));
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            cluster.crash(survivor);
+            try (SkeinClient client = connect(cluster, lost)) {
+                eventually(() -> await(client.admin()
+                        .alterNamespace(NamespaceChange.of("default")
+                                .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY)))));
+                await(client.groups().create(GroupSpec.of("jobs", "default:a"), GroupStart.earliest()));
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            Instant beforeLoss = SingleNodeBackups.moment();
+            cluster.crash(lost);
+            cluster.start(survivor);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                eventually(
+                        Duration.ofMinutes(2),
+                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                publish(client, "a", "new");
+                await(client.backups().create(backup, BackupOptions.defaults()));
+
+                restore(client, "earlier", beforeLoss, "stricter of each edge permission", "jobs continues");
+
+                assertEquals("private", texts(client, "earlier:a"));
+            }
+        }
     }
 
     private static Retention keyed(long messagesPerChannel) {
@@ -295,7 +336,11 @@ class RestoreAfterRecoveryIT {
     }
 
     private static void put(SkeinClient client, String value) {
-        client.blocking().publish("kv:key", OutgoingMessage.of(value).withKey("k"));
+        put(client, "kv:key", value);
+    }
+
+    private static void put(SkeinClient client, String channel, String value) {
+        client.blocking().publish(channel, OutgoingMessage.of(value).withKey("k"));
     }
 
     private void restore(SkeinClient client, String name, Instant until, String... notes) {

@@ -175,6 +175,21 @@ final class EpochChange {
         return unknown;
     }
 
+    /**
+     * The lost messages that the old epoch had deleted or trimmed, in channels that kept earlier ones. The backup cannot
+     * show which values they had replaced.
+     */
+    Shortfall lostAndRemoved() {
+        Shortfall gone = new Shortfall();
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(before))) {
+            forEachKeptSerial((old, kept) -> {
+                RangeSet<Long> removed = removed(cursor.find(old.getChannelBytes()));
+                gone.add(old.getChannel(), kept == 0 ? 0 : count(removed, kept + 1, old.getLastSerial()));
+            });
+        }
+        return gone;
+    }
+
     /** Whether the later file shows that the shard had moved on from the earlier one at a time. */
     boolean hasContinuedAt(long timeMillis) {
         if (after.record().getTimeMs() <= timeMillis) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -26,8 +27,14 @@ import java.util.function.Function;
  * @param old what the last of them had removed, and as {@code NEW_EPOCH} what the recovery lost
  * @param later what the new epoch's full copy has removed
  * @param revived by channel, the values that the old epoch had superseded only by lost messages
+ * @param lostAndRemoved the lost messages that may have superseded further values
  */
-record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later, SetMultimap<String, Long> revived) {
+record KeptMessages(
+        List<ShardFile> files,
+        RemovalTable old,
+        RemovalTable later,
+        SetMultimap<String, Long> revived,
+        Shortfall lostAndRemoved) {
 
     private record Key(String channel, String key) {}
 
@@ -38,7 +45,8 @@ record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later,
                 files,
                 old,
                 RemovalTable.of(change.after()::forEachChannel),
-                old.hasSuperseded() ? revived(files, old, change) : ImmutableSetMultimap.of());
+                old.hasSuperseded() ? revived(files, old, change) : ImmutableSetMultimap.of(),
+                change.lostAndRemoved());
     }
 
     /** The last kept value of each key that has a lost one. The heap holds those keys. */
@@ -78,6 +86,13 @@ record KeptMessages(List<ShardFile> files, RemovalTable old, RemovalTable later,
                 }
             }
         });
+    }
+
+    void noteUnknownValues(Consumer<String> note) {
+        lostAndRemoved
+                .note("may lack values of keys that a forced recovery brought back, because the lost messages that"
+                        + " may have replaced them had been deleted or trimmed")
+                .forEach(note);
     }
 
     ShardFile last() {

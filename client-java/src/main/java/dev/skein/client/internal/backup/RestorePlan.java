@@ -14,7 +14,6 @@ import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -217,9 +216,8 @@ record RestorePlan(
         List<Long> times = generation.stream().map(Version::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         int lastIncrement = 0;
-        // A recovery can lose settings and groups even if it loses no message. The one nearest the time comes last.
-        Set<Version> beforeRecovery =
-                new TreeSet<>(Comparator.comparingInt(Version::increment).reversed());
+        EarlierSettings earlier =
+                new EarlierSettings(generation.stream().map(Version::record).toList(), until);
         for (int shard = 0; shard < version.files.size(); shard++) {
             int number = shard;
             String label = name + "/" + shard;
@@ -232,21 +230,15 @@ record RestorePlan(
                             : ShardHistory.latest(files, times, until, note));
             Version holder = generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment);
-            for (int i = files.indexOf(shards.get(shard).files().get(0)) + 1; i < files.size(); i++) {
-                if (files.get(i).epoch() != files.get(i - 1).epoch()
-                        && files.get(i).record().getTimeMs() > until) {
-                    beforeRecovery.add(generation.get(i - 1));
-                }
+            earlier.addShard(files, shards.get(shard).files().get(0));
+            if (spec.getRetention().getLatestPerKey()) {
+                shards.get(shard).kept().ifPresent(kept -> kept.noteUnknownValues(note));
             }
         }
+        spec = earlier.applyTo(spec, options.undoRemovals(), notes::add);
         List<ConsumerGroup> groups = new ArrayList<>(version.record.getGroupsList());
-        for (Version earlier : beforeRecovery) {
-            spec = RestoredSettings.withChangesOf(earlier.record.getSpec(), spec);
-            spec = RestoredSettings.withAccessOf(earlier.record.getSpec(), spec, notes::add);
-            if (!options.undoRemovals()) {
-                spec = RestoredSettings.acrossRecovery(earlier.record.getSpec(), spec, notes::add);
-                RestoredGroups.prefer(earlier.record.getGroupsList(), groups, notes::add);
-            }
+        if (!options.undoRemovals()) {
+            earlier.preferGroupsIn(groups, notes::add);
         }
         history.stream()
                 .filter(each -> each.timeMillis <= until)

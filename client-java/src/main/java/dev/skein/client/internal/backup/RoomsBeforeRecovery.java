@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 /**
  * The rooms of the history before a lossy recovery. A later history may only take access away: its joins and roles
  * concern other messages. It also lacks the changes that were lost, so its record of a user counts only if one of its
- * own messages has changed that, or may have. The heap holds those changes, and one room's participants.
+ * own messages has changed that, or may have. The heap holds those changes, two serials for each room of the
+ * shard, and one room's participants.
  */
 final class RoomsBeforeRecovery implements AutoCloseable {
 
