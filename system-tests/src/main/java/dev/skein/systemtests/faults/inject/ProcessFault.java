@@ -39,7 +39,7 @@ final class ProcessFault implements Fault {
         return switch (kind) {
             case KILL_REGION, PAUSE_REGION -> ground.nodes(Ground.pick(ground.regions(), random));
             case KILL_HOME_REGION -> ground.nodes(ground.regions().get(0));
-            case KILL_ALL, PAUSE_ALL -> ground.nodes();
+            case KILL_ALL, KILL_ALL_HOME_LAST, PAUSE_ALL -> ground.nodes();
             case KILL_TWO_NODES -> ofDifferentRegions();
             case KILL_LEADER, PAUSE_LEADER -> List.of(ground.leader(random));
             default -> List.of(Ground.pick(ground.nodes(), random));
@@ -60,6 +60,11 @@ final class ProcessFault implements Fault {
     public void end() throws IOException {
         if (kind.name().startsWith("PAUSE")) {
             ground.processes().resume(nodes);
+        } else if (kind == FaultKind.KILL_ALL_HOME_LAST) {
+            List<String> home = ground.nodes(ground.regions().get(0));
+            ground.processes()
+                    .start(nodes.stream().filter(node -> !home.contains(node)).toList());
+            ground.processes().start(home);
         } else {
             ground.processes().start(nodes);
         }

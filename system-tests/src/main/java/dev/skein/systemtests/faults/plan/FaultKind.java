@@ -11,6 +11,7 @@ public enum FaultKind {
     KILL_HOME_REGION(Family.PROCESS, true, "all processes of the first region end at once"),
     KILL_TWO_NODES(Family.PROCESS, true, "two nodes of different regions end at once, which five voters survive"),
     KILL_ALL(Family.PROCESS, false, "all processes end at once"),
+    KILL_ALL_HOME_LAST(Family.PROCESS, false, "all processes end at once, and the first region starts again last"),
     RESTART_NODE(Family.PROCESS, true, "a node is asked to stop and started again"),
     ROLLING_RESTART(Family.PROCESS, true, "every node in turn is asked to stop and started again"),
     PAUSE_NODE(Family.PROCESS, true, "a node is paused (SIGSTOP) and resumed"),

@@ -38,7 +38,8 @@ public record Mutant(
     private static final List<Mutant> ALL = List.of(
             // A crash just after one replica's simulated writeback loses nothing.
             inServers("M-a", Mutation.LOG_NOT_SYNCED, "kill-all", 2, ACKED_NOT_LOST),
-            inServers("M-b", Mutation.VOTE_NOT_SYNCED, "kill-all", 1, ONE_LEADER_A_TERM),
+            // The preferred leader would win the repeated term again, so it must be absent.
+            inServers("M-b", Mutation.VOTE_NOT_SYNCED, "home-last", 1, ONE_LEADER_A_TERM),
             inServers("M-c", Mutation.ACK_BEFORE_COMMIT, "cut-region", 1, ACKED_NOT_LOST),
             inServers("M-d", Mutation.SNAPSHOT_WITHOUT_DEDUP, "late-retries", 1, AT_MOST_ONCE),
             inServers("M-e", Mutation.DEDUP_BY_CONNECTION, "ack-loss", 1, AT_MOST_ONCE),

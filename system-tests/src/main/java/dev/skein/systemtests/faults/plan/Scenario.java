@@ -124,6 +124,7 @@ public record Scenario(
             scenario("kill-node", "kill -9 of one node, a leader or any", KILL_LEADER, KILL_NODE),
             scenario("kill-region", "kill -9 of a region", KILL_REGION),
             scenario("kill-all", "kill -9 of everything at once", KILL_ALL),
+            scenario("home-last", "kill -9 of everything; the home region starts last", FaultKind.KILL_ALL_HOME_LAST),
             scenario("restart", "graceful restarts, of one node and of all in turn", RESTART_NODE, ROLLING_RESTART),
             scenario(
                     "pause",
@@ -286,6 +287,7 @@ public record Scenario(
                         && kind != ROLLING_RESTART
                         && kind != KILL_TWO_NODES
                         && kind != FaultKind.KILL_HOME_REGION
+                        && kind != FaultKind.KILL_ALL_HOME_LAST
                         && kind != SLOW_CONSUMERS)
                 .toList();
         return new Scenario(
