@@ -152,6 +152,7 @@ class RestoreAfterRecoveryIT {
                                 .withParticipants()));
                 change(client, "rooms:a", RoomChange.create(), add("eve"), add("removed"), add("stays"));
                 change(client, "rooms:c", RoomChange.create(), add("heir"));
+                change(client, "rooms:d", RoomChange.create(), add("bob"));
                 put(client, "v0");
                 await(client.backups().create(backup, BackupOptions.defaults()));
                 put(client, "v1");
@@ -191,6 +192,7 @@ class RestoreAfterRecoveryIT {
         change(client, "rooms:b", RoomChange.create(), add("eve"), ban("bob"));
         change(client, "rooms:a", RoomChange.mute("stays", Duration.ofMillis(1)));
         change(client, "rooms:c", RoomChange.setRole("heir", RoomRole.OWNER), RoomChange.leave());
+        change(client, "rooms:d", add("carl", RoomRole.OWNER), RoomChange.leave());
         publish(client, "kv:other", "new");
         await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.latest()));
         Instant afterLoss = SingleNodeBackups.moment();
@@ -214,6 +216,8 @@ class RestoreAfterRecoveryIT {
         await(client.rooms().forUser("heir").change("old-rooms:c", add("by the heir")));
         assertTrue(rooms.notes().toString().contains("stricter of each edge permission"), rooms::toString);
         assertEquals(List.of("ann", "bob"), users(client, "old-rooms:b"));
+        assertTrue(rooms.notes().toString().matches(".*appoint an owner[^(]*\\(1 in rooms:d\\).*"), rooms::toString);
+        assertTrue(rooms.notes().toString().matches(".*the same name[^(]*\\(1 in rooms:b\\).*"), rooms::toString);
         assertEquals("SUPERSEDED SUPERSEDED lost", texts(client, "old:key"));
         assertTrue(report.notes().toString().contains("jobs continues where it was"), report::toString);
         assertTrue(report.notes().toString().contains("looser of each retention limit"), report::toString);
@@ -231,6 +235,7 @@ class RestoreAfterRecoveryIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 publish(client, "a", "private");
                 assertEquals("private", texts(client, "a"));
+                await(client.groups().create(GroupSpec.of("paused", "default:a"), GroupStart.earliest()));
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             cluster.crash(survivor);
@@ -239,6 +244,7 @@ class RestoreAfterRecoveryIT {
                         .alterNamespace(NamespaceChange.of("default")
                                 .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY)))));
                 await(client.groups().create(GroupSpec.of("jobs", "default:a"), GroupStart.earliest()));
+                await(client.groups().pause("paused"));
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             Instant beforeLoss = SingleNodeBackups.moment();
@@ -251,11 +257,69 @@ class RestoreAfterRecoveryIT {
                 publish(client, "a", "new");
                 await(client.backups().create(backup, BackupOptions.defaults()));
 
+                await(client.groups().delete("paused"));
+
                 restore(client, "earlier", beforeLoss, "stricter of each edge permission", "jobs continues");
 
                 assertEquals("private", texts(client, "earlier:a"));
+                assertTrue(await(client.groups().describe("paused")).group().paused());
             }
         }
+    }
+
+    @Test
+    void theTimeChoosesANamespaceWhoseCreationWasLost(@TempDir Path data) throws IOException {
+        try (RunningCluster cluster =
+                aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
+            List<String> survivor = cluster.nodes().subList(0, 1);
+            List<String> lost = cluster.nodes().subList(1, 3);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                await(client.admin().createNamespace(NamespaceSpec.named("kv").withShards(1)));
+                publish(client, "kv:a", "old");
+                assertEquals("old", texts(client, "kv:a"));
+                await(client.backups().create(backup, KV));
+            }
+            cluster.crash(survivor);
+            try (SkeinClient client = connect(cluster, lost)) {
+                long epoch = publish(client, "kv:b", "deleted").position().epoch();
+                // The control group needs a new leader.
+                eventually(() -> await(client.admin()
+                        .alterNamespace(NamespaceChange.of("kv")
+                                .withRetention(Retention.unlimited().withMessagesPerChannel(9)))));
+                await(client.admin().deleteNamespace("kv", epoch));
+                await(client.backups()
+                        .restore(
+                                backup,
+                                RestoreOptions.defaults().withNamespace("kv").withShards(2)));
+                publish(client, "kv:a", "grown");
+                await(client.backups().create(backup, KV));
+            }
+            Instant beforeLoss = SingleNodeBackups.moment();
+            cluster.crash(lost);
+            cluster.start(survivor);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                eventually(
+                        Duration.ofMinutes(2),
+                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                checkBothNamespaces(client, beforeLoss);
+            }
+        }
+    }
+
+    private void checkBothNamespaces(SkeinClient client, Instant beforeLoss) {
+        publish(client, "kv:a", "back");
+        Instant afterLoss = SingleNodeBackups.moment();
+        await(client.backups().create(backup, KV));
+
+        restore(client, "lost", beforeLoss, "the namespace that a forced recovery lost");
+        restore(client, "later", afterLoss, "to get the lost namespace");
+        await(client.backups().restore(backup, undoing("lost-undone", beforeLoss)));
+        await(client.backups().restore(backup, undoing("later-undone", afterLoss)));
+
+        assertEquals("old grown", texts(client, "lost:a"));
+        assertEquals("old grown", texts(client, "lost-undone:a"));
+        assertEquals("old back", texts(client, "later:a"));
+        assertEquals("old back", texts(client, "later-undone:a"));
     }
 
     private static Retention keyed(long messagesPerChannel) {

@@ -41,6 +41,12 @@ final class RestoreLosses {
     /** Rooms whose changes after a forced recovery are not all in the backup. */
     final Shortfall roomsAcrossRecovery = new Shortfall();
 
+    /** Rooms whose owners left or were demoted after a forced recovery, without a successor among the participants. */
+    final Shortfall roomsWithoutOwner = new Shortfall();
+
+    /** Rooms whose creation a forced recovery lost, and whose name a later room has. */
+    final Shortfall roomsCreatedAgain = new Shortfall();
+
     final long nowMillis;
 
     private final Shortfall tooOld = new Shortfall();
@@ -115,6 +121,10 @@ final class RestoreLosses {
                         roomsAcrossRecovery.note(
                                 "check the participants and settings of rooms in which messages after a"
                                         + " forced recovery are gone; those may have changed them"),
+                        roomsWithoutOwner.note("appoint an owner in rooms whose owners left or were demoted after a"
+                                + " forced recovery"),
+                        roomsCreatedAgain.note("rooms do not get the removals and bans of those that were created"
+                                + " under the same name after a forced recovery"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"
                                 + " around the restored time, perhaps before it"),
                         trimmedAtUnknownTime.note("messages come back that were trimmed between the two increments"

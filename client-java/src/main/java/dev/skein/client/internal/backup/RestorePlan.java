@@ -94,7 +94,7 @@ record RestorePlan(
     }
 
     /** A namespace in one increment. */
-    private record Version(int increment, long timeMillis, NamespaceRecord record, List<ShardFile> files) {
+    record Version(int increment, long timeMillis, NamespaceRecord record, List<ShardFile> files) {
 
         boolean isOfSameNamespace(Version other) {
             return record.getEpoch() == other.record.getEpoch();
@@ -152,15 +152,21 @@ record RestorePlan(
         long removalsUntil = options.undoRemovals() ? until : Long.MAX_VALUE;
         Manifest then = firstOrLast(manifests, manifest -> manifest.getTimeMs() <= removalsUntil);
         List<RestorePlan> plans = new ArrayList<>();
-        histories.forEach((name, history) -> {
+        histories.forEach((name, whole) -> {
+            Optional<LostNamespace> lost = LostNamespace.in(whole).stream()
+                    .filter(each -> each.existedAt(until))
+                    .findFirst();
+            List<Version> history = lost.map(LostNamespace::before).orElse(whole);
             Version before = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
             // The namespace of that time may be newer than the last increment before it.
             Optional<Version> newer = firstAfter(history, removalsUntil)
                     .filter(next ->
                             next.isCreatedBy(until) && (next.equals(before) || !next.isOfSameNamespace(before)));
             Version version = newer.orElse(before);
-            if (!wanted.isEmpty() || newer.isPresent() || exists(then, version.record)) {
-                plans.add(plan(history, version, manifests.get(0), options));
+            if (!wanted.isEmpty() || newer.isPresent() || lost.isPresent() || exists(then, version.record)) {
+                List<String> notes = new ArrayList<>();
+                lost.ifPresent(each -> notes.add(each.restoredNote()));
+                plans.add(plan(history, version, manifests.get(0), options, notes));
             } else {
                 skipped.accept(name);
             }
@@ -196,13 +202,13 @@ record RestorePlan(
     }
 
     /** @param history newest first */
-    private static RestorePlan plan(List<Version> history, Version version, Manifest last, RestoreOptions options) {
+    private static RestorePlan plan(
+            List<Version> history, Version version, Manifest last, RestoreOptions options, List<String> notes) {
         List<Version> generation = new ArrayList<>(history);
         generation.removeIf(each -> !each.isOfSameNamespace(version));
         Collections.reverse(generation);
         String name = version.record.getSpec().getName();
         long until = untilMillis(options);
-        List<String> notes = new ArrayList<>();
         noteChoice(history, version, options, notes::add);
         NamespaceSpec spec = RestoredSettings.of(
                 generation.stream()
@@ -255,7 +261,13 @@ record RestorePlan(
         String name = version.record.getSpec().getName();
         long until = untilMillis(options);
         Version before = firstOrLast(history, each -> each.timeMillis <= until);
-        if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
+        Optional<LostNamespace> lost = LostNamespace.in(history).stream()
+                .filter(each -> each.returned().isOfSameNamespace(version)
+                        && each.before().get(0).endMillis() < until)
+                .reduce((older, newer) -> newer);
+        if (lost.isPresent()) {
+            note.accept(lost.get().leftOutNote());
+        } else if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
             note.accept(name
                     + " was deleted and created again; the earlier namespace is restored only if removals are undone");
         } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {

@@ -114,15 +114,14 @@ final class RestoredGroups {
     }
 
     /**
-     * Takes the groups from before a forced recovery. It may have lost their creation, and the earlier history has no
-     * progress of a later group of the same name.
+     * Takes the groups from before a forced recovery. It may have lost their creation or a change, and the earlier
+     * history has no progress of a later group of the same name.
      */
     static void prefer(List<ConsumerGroup> earlier, List<ConsumerGroup> groups, Consumer<String> note) {
         for (ConsumerGroup group : earlier) {
             if (groups.stream()
                     .noneMatch(each -> each.getId() == group.getId()
-                            && each.getGeneration() == group.getGeneration()
-                            && hasNameOf(each, group))) {
+                            && changes(group, each).isEmpty())) {
                 groups.removeIf(each -> hasNameOf(each, group));
                 groups.add(group);
                 note.accept("consumer group " + group.getSpec().getName() + " is as it was before a forced recovery");

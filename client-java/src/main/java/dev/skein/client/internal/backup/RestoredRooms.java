@@ -31,7 +31,7 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
             RoomsBeforeRecovery.forEach(
                     newest,
                     plan.recoveries(),
-                    losses.roomsAcrossRecovery,
+                    losses,
                     part -> copy(newest, part, channel -> true, (channel, user) -> Optional.of(user), target));
             return;
         }

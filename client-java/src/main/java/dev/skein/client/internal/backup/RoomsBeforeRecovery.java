@@ -60,12 +60,9 @@ final class RoomsBeforeRecovery implements AutoCloseable {
         rooms = ChannelCursor.withParticipants(change.after());
     }
 
-    /**
-     * Passes on the records of each room in a file, with the restrictions of the later histories.
-     *
-     * @param unsure counts the rooms in which a later history lacks messages, and differs from the file
-     */
-    static void forEach(ShardFile file, List<EpochChange> changes, Shortfall unsure, Consumer<ChannelState> target) {
+    /** Passes on the records of each room in a file, with the restrictions of the later histories. */
+    static void forEach(
+            ShardFile file, List<EpochChange> changes, RestoreLosses losses, Consumer<ChannelState> target) {
         List<RoomsBeforeRecovery> later = new ArrayList<>();
         try (ChannelCursor before = ChannelCursor.withParticipants(file)) {
             changes.forEach(change -> later.add(new RoomsBeforeRecovery(change)));
@@ -73,7 +70,9 @@ final class RoomsBeforeRecovery implements AutoCloseable {
                 if (old.hasRoom()) {
                     RoomRecord.Builder room = old.getRoom().toBuilder();
                     Map<String, ParticipantRecord> users = participants(before.find(old.getChannelBytes()));
-                    later.forEach(history -> history.restrict(old, room, users, unsure));
+                    boolean hadOwner = hasOwner(users);
+                    later.forEach(history -> history.restrict(old, room, users, losses));
+                    losses.roomsWithoutOwner.add(old.getChannel(), hadOwner && !hasOwner(users) ? 1 : 0);
                     ChannelState part = ChannelState.newBuilder()
                             .setChannel(old.getChannel())
                             .build();
@@ -113,12 +112,16 @@ final class RoomsBeforeRecovery implements AutoCloseable {
     }
 
     private void restrict(
-            ChannelState old, RoomRecord.Builder room, Map<String, ParticipantRecord> users, Shortfall unsure) {
+            ChannelState old, RoomRecord.Builder room, Map<String, ParticipantRecord> users, RestoreLosses losses) {
         String name = old.getChannel();
         List<ChannelState> later = rooms.find(old.getChannelBytes());
         long lastKept = kept.getOrDefault(name, 0L);
+        if (later.isEmpty() || !later.get(0).hasRoom()) {
+            return;
+        }
         // If its creation was lost, a room has only its name in common with a later one. That identifies a direct one.
-        if (later.isEmpty() || !later.get(0).hasRoom() || (lastKept == 0 && !room.getDirect())) {
+        if (lastKept == 0 && !room.getDirect()) {
+            losses.roomsCreatedAgain.add(name, 1);
             return;
         }
         Since changed = since.getOrDefault(name, new Since());
@@ -143,18 +146,22 @@ final class RoomsBeforeRecovery implements AutoCloseable {
                     .orElse(null));
             differs |= !changed.users.contains(user) && !then.equals(laterRecord);
         }
-        unsure.add(name, incomplete && differs ? 1 : 0);
+        losses.roomsAcrossRecovery.add(name, incomplete && differs ? 1 : 0);
         keepAnOwner(users, laterUsers);
     }
 
     /** After a later handover, the earlier owner has left. Their successors take over, if they are participants. */
     private static void keepAnOwner(Map<String, ParticipantRecord> users, Map<String, ParticipantRecord> later) {
-        if (users.values().stream().noneMatch(user -> user.getRole() == RoomRole.ROOM_ROLE_OWNER)) {
+        if (!hasOwner(users)) {
             users.replaceAll((name, user) -> user.getRole() != RoomRole.ROOM_ROLE_UNSPECIFIED
                             && later.getOrDefault(name, user).getRole() == RoomRole.ROOM_ROLE_OWNER
                     ? user.toBuilder().setRole(RoomRole.ROOM_ROLE_OWNER).build()
                     : user);
         }
+    }
+
+    private static boolean hasOwner(Map<String, ParticipantRecord> users) {
+        return users.values().stream().anyMatch(user -> user.getRole() == RoomRole.ROOM_ROLE_OWNER);
     }
 
     private static Map<String, ParticipantRecord> participants(List<ChannelState> records) {
