@@ -49,6 +49,9 @@ class RestoreAfterRecoveryIT {
 
     private static final BackupOptions KV = BackupOptions.defaults().withNamespace("kv");
 
+    /** Enough for both shards of a grown namespace. */
+    private static final List<String> ROOMS = List.of("r1", "r2", "r3", "r4", "r5");
+
     @TempDir
     Path backup;
 
@@ -274,7 +277,16 @@ class RestoreAfterRecoveryIT {
             List<String> survivor = cluster.nodes().subList(0, 1);
             List<String> lost = cluster.nodes().subList(1, 3);
             try (SkeinClient client = connect(cluster, survivor)) {
-                await(client.admin().createNamespace(NamespaceSpec.named("kv").withShards(1)));
+                await(client.admin()
+                        .createNamespace(NamespaceSpec.named("kv")
+                                .withShards(1)
+                                .withChanges()
+                                .withParticipants()));
+                for (String room : ROOMS) {
+                    change(client, "kv:" + room, RoomChange.create(), add("eve"));
+                    publish(client, "kv:" + room, "secret");
+                    publish(client, "kv:" + room, "public");
+                }
                 publish(client, "kv:a", "old");
                 assertEquals("old", texts(client, "kv:a"));
                 await(client.backups().create(backup, KV));
@@ -292,6 +304,10 @@ class RestoreAfterRecoveryIT {
                                 backup,
                                 RestoreOptions.defaults().withNamespace("kv").withShards(2)));
                 publish(client, "kv:a", "grown");
+                for (String room : ROOMS) {
+                    await(client.deletions().delete(Deletion.of("kv:" + room, 3)));
+                    change(client, "kv:" + room, ban("eve"));
+                }
                 await(client.backups().create(backup, KV));
             }
             Instant beforeLoss = SingleNodeBackups.moment();
@@ -311,12 +327,17 @@ class RestoreAfterRecoveryIT {
         Instant afterLoss = SingleNodeBackups.moment();
         await(client.backups().create(backup, KV));
 
-        restore(client, "lost", beforeLoss, "the namespace that a forced recovery lost");
-        restore(client, "later", afterLoss, "to get the lost namespace");
+        restore(client, "earlier", beforeLoss, "to get the lost namespace");
+        restore(client, "later", afterLoss, "to get the lost namespace", "so repeat them");
         await(client.backups().restore(backup, undoing("lost-undone", beforeLoss)));
         await(client.backups().restore(backup, undoing("later-undone", afterLoss)));
 
-        assertEquals("old grown", texts(client, "lost:a"));
+        assertEquals("old", texts(client, "earlier:a"));
+        for (String room : ROOMS) {
+            assertTrue(texts(client, "earlier:" + room).endsWith("DELETED public"), room);
+            assertEquals(List.of("ann"), users(client, "earlier:" + room));
+            assertEquals(List.of("ann", "eve"), users(client, "later:" + room));
+        }
         assertEquals("old grown", texts(client, "lost-undone:a"));
         assertEquals("old back", texts(client, "later:a"));
         assertEquals("old back", texts(client, "later-undone:a"));

@@ -12,6 +12,7 @@ import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
+import dev.skein.wire.ChannelHash;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -36,18 +38,35 @@ final class EpochChange {
     private final ShardFile full;
     private final ShardFile after;
 
+    /** The channels that the later files can have. */
+    private final Predicate<String> channels;
+
     /** By channel, for those that go beyond the recorded prefix in the old epoch. */
-    private final Supplier<Map<String, Tail>> tails = Suppliers.memoize(this::readTails);
+    private final Supplier<Map<String, Tail>> tails;
 
     /**
      * @param before the last file of the old epoch
      * @param later the files of a later epoch, from its full copy on
      */
     EpochChange(ShardFile before, List<ShardFile> later) {
+        this(before, later, channel -> true, false);
+    }
+
+    private EpochChange(ShardFile before, List<ShardFile> later, Predicate<String> channels, boolean recordsAll) {
+        this.channels = channels;
+        this.tails = recordsAll ? Map::of : Suppliers.memoize(this::readTails);
         this.before = before;
         this.laterFiles = later;
         this.full = later.get(0);
         this.after = later.get(later.size() - 1);
+    }
+
+    /**
+     * The change to one shard of another namespace. If that was restored from this one, it records exactly what they
+     * share. Otherwise they share nothing.
+     */
+    static EpochChange toNamespace(ShardFile before, List<ShardFile> later, int shard, int shards) {
+        return new EpochChange(before, later, channel -> ChannelHash.shardOf(channel, shards) == shard, true);
     }
 
     /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
@@ -277,7 +296,7 @@ final class EpochChange {
         try (ChannelCursor cursor = new ChannelCursor(Optional.of(after))) {
             before.forEachChannel(old -> {
                 // Only a channel's first record has its serials.
-                if (old.getLastSerial() > 0) {
+                if (old.getLastSerial() > 0 && channels.test(old.getChannel())) {
                     List<ChannelState> later = cursor.find(old.getChannelBytes());
                     visitor.visit(old, later.isEmpty() ? forgotten : sharedSerial(later.get(0), epoch), later);
                 }

@@ -1,11 +1,15 @@
 package dev.skein.client.internal.backup;
 
+import com.google.common.collect.Lists;
+import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.RestorePlan.Version;
 import dev.skein.client.internal.backup.format.ShardFile;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A namespace that replaced an earlier one of the same name, until a forced recovery lost that change. Nothing else
@@ -35,31 +39,60 @@ record LostNamespace(Version returned, List<Version> before) {
         boolean created = before.stream()
                 .takeWhile(each -> !each.isOfSameNamespace(returned) && !isOlder(each, returned))
                 .anyMatch(each -> each.isCreatedBy(timeMillis) || each.timeMillis() <= timeMillis);
-        return created && (timeMillis <= before.get(0).endMillis() || !hasReturnedAt(timeMillis));
+        return created && !hasReturnedAt(timeMillis);
     }
 
-    /** For a restore of the lost namespace. */
-    String restoredNote() {
-        return name() + " is the namespace that a forced recovery lost; later deletions do not apply to it";
+    /** Whether its removals apply to a restore of this version: a copy may have deleted messages that they share. */
+    boolean removesFrom(Version version, RestoreOptions options) {
+        return !options.undoRemovals()
+                && version.isOfSameNamespace(returned)
+                && before.stream().anyMatch(returned::isOfSameNamespace)
+                && !hasReturnedAt(RestorePlan.untilMillis(options));
     }
 
-    /** For a restore of a later time. */
-    String leftOutNote() {
-        return name() + " had been created again, which a forced recovery undid; to get the lost namespace, restore"
-                + " until " + Instant.ofEpochMilli(before.get(0).endMillis());
+    /** Leads from a shard of the earlier namespace to each shard of the lost one. */
+    Stream<EpochChange> changesFrom(int shard, RestorePlan.Shard restored) {
+        ShardFile old = ShardFile.linked(filesOf(returned, shard)).stream()
+                .filter(file ->
+                        file.record().getTimeMs() <= restored.last().record().getTimeMs())
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+        int shards = before.get(0).files().size();
+        return IntStream.range(0, shards).mapToObj(number -> {
+            List<ShardFile> files = ShardFile.linked(filesOf(before.get(0), number));
+            return EpochChange.toNamespace(old, ShardHistory.chain(files, files.size() - 1), number, shards);
+        });
     }
 
-    private String name() {
-        return returned.record().getSpec().getName();
+    String note(Version restored, RestoreOptions options) {
+        String name = returned.record().getSpec().getName();
+        if (restored.isOfSameNamespace(before.get(0))) {
+            return name + " is the namespace that a forced recovery lost; later deletions and bans do not apply to it";
+        }
+        return name + " had been created again, which a forced recovery undid"
+                + (removesFrom(restored, options)
+                        ? ""
+                        : "; the deletions and bans of the lost namespace do not apply, so repeat them")
+                + "; to get the lost namespace, undo removals and restore until "
+                + Instant.ofEpochMilli(before.get(0).endMillis());
+    }
+
+    /** A shard's files before the recovery, oldest first. */
+    private List<ShardFile> filesOf(Version namespace, int shard) {
+        return Lists.reverse(before).stream()
+                .filter(namespace::isOfSameNamespace)
+                .map(each -> each.files().get(shard))
+                .toList();
     }
 
     private boolean hasReturnedAt(long timeMillis) {
         ShardFile last = before.get(0).files().stream()
                 .max(Comparator.comparingLong(file -> file.record().getTimeMs()))
                 .orElseThrow();
-        return returned.timeMillis() <= timeMillis
-                || returned.files().stream()
-                        .anyMatch(file -> new EpochChange(last, List.of(file)).hasContinuedAt(timeMillis));
+        return timeMillis > last.record().getTimeMs()
+                && (returned.timeMillis() <= timeMillis
+                        || returned.files().stream()
+                                .anyMatch(file -> new EpochChange(last, List.of(file)).hasContinuedAt(timeMillis)));
     }
 
     private static boolean isOlder(Version one, Version other) {

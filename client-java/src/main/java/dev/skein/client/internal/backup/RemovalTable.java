@@ -40,7 +40,10 @@ final class RemovalTable {
     private final ByteBuffer names;
     private final ByteBuffer rows;
 
-    private RemovalTable(ByteBuffer names, ByteBuffer rows) {
+    private final boolean listsAll;
+
+    private RemovalTable(ByteBuffer names, ByteBuffer rows, boolean listsAll) {
+        this.listsAll = listsAll;
         this.names = names;
         this.rows = rows;
     }
@@ -51,6 +54,14 @@ final class RemovalTable {
         void forEach(Consumer<ChannelState> target);
     }
 
+    /** A source that says nothing of the channels that it lacks. */
+    record Partial(Source channels) implements Source {
+        @Override
+        public void forEach(Consumer<ChannelState> target) {
+            channels.forEach(target);
+        }
+    }
+
     static RemovalTable of(Source channels) {
         try (FileChannel names = temporaryFile();
                 FileChannel rows = temporaryFile()) {
@@ -58,7 +69,7 @@ final class RemovalTable {
             channels.forEach(writer::add);
             writer.names.flush();
             writer.rows.flush();
-            return new RemovalTable(map(names), map(rows));
+            return new RemovalTable(map(names), map(rows), !(channels instanceof Partial));
         } catch (IOException failed) {
             throw unwritable(failed);
         }
@@ -78,7 +89,7 @@ final class RemovalTable {
                 .anyMatch(row -> rows.getInt(row * ROW_BYTES + CAUSE) == GapCause.GAP_CAUSE_SUPERSEDED_VALUE);
     }
 
-    /** A channel without rows has been forgotten with all its messages. */
+    /** A channel without rows has been forgotten with all its messages, unless the source is partial. */
     @Nullable
     GapCause cause(byte[] channel, long serial) {
         ByteBuffer name = ByteBuffer.wrap(channel);
@@ -95,7 +106,7 @@ final class RemovalTable {
         }
         int row = low - 1;
         if (row < 0 || !name(row).equals(name)) {
-            return GapCause.GAP_CAUSE_RETENTION;
+            return listsAll ? GapCause.GAP_CAUSE_RETENTION : null;
         }
         return serial <= rows.getLong(row * ROW_BYTES + LAST)
                 ? Objects.requireNonNullElse(

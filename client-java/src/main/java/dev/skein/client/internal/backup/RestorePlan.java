@@ -65,6 +65,13 @@ record RestorePlan(
             return new Shard(files, settled, removals, recoveries, removalsMillis, messages);
         }
 
+        /** Adds histories that are older than the other later ones. */
+        Shard withRemovalsOf(List<EpochChange> histories) {
+            List<EpochChange> all =
+                    Stream.concat(histories.stream(), recoveries.stream()).toList();
+            return new Shard(files, settled, removals, all, removalsMillis, kept);
+        }
+
         /** How many of the files lie wholly within the restored time. */
         int settledFiles() {
             return settled.map(files::indexOf).orElse(-1) + 1;
@@ -74,7 +81,7 @@ record RestorePlan(
         List<RemovalTable.Source> removalSources() {
             List<RemovalTable.Source> sources = new ArrayList<>();
             removals.ifPresent(file -> sources.add(file::forEachChannel));
-            recoveries.forEach(change -> sources.add(change::forEachRemoval));
+            recoveries.forEach(change -> sources.add(new RemovalTable.Partial(change::forEachRemoval)));
             return sources;
         }
 
@@ -153,20 +160,25 @@ record RestorePlan(
         Manifest then = firstOrLast(manifests, manifest -> manifest.getTimeMs() <= removalsUntil);
         List<RestorePlan> plans = new ArrayList<>();
         histories.forEach((name, whole) -> {
-            Optional<LostNamespace> lost = LostNamespace.in(whole).stream()
-                    .filter(each -> each.existedAt(until))
-                    .findFirst();
-            List<Version> history = lost.map(LostNamespace::before).orElse(whole);
+            List<LostNamespace> lost = LostNamespace.in(whole);
+            List<Version> history = lost.stream()
+                    .filter(each -> options.undoRemovals() && each.existedAt(until))
+                    .map(LostNamespace::before)
+                    .findFirst()
+                    .orElse(whole);
             Version before = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
-            // The namespace of that time may be newer than the last increment before it.
+            // The namespace of that time may be newer than the last increment before it, or be back after a recovery.
             Optional<Version> newer = firstAfter(history, removalsUntil)
-                    .filter(next ->
-                            next.isCreatedBy(until) && (next.equals(before) || !next.isOfSameNamespace(before)));
-            Version version = newer.orElse(before);
-            if (!wanted.isEmpty() || newer.isPresent() || lost.isPresent() || exists(then, version.record)) {
-                List<String> notes = new ArrayList<>();
-                lost.ifPresent(each -> notes.add(each.restoredNote()));
-                plans.add(plan(history, version, manifests.get(0), options, notes));
+                    .filter(next -> next.isCreatedBy(until))
+                    .or(() -> lost.stream()
+                            .map(LostNamespace::returned)
+                            .filter(each -> before.timeMillis > removalsUntil && each.isCreatedBy(until))
+                            .filter(history::contains)
+                            .findFirst());
+            Version version =
+                    newer.filter(next -> !next.isOfSameNamespace(before)).orElse(before);
+            if (!wanted.isEmpty() || newer.isPresent() || exists(then, version.record)) {
+                plans.add(plan(history, version, lost, manifests.get(0), options));
             } else {
                 skipped.accept(name);
             }
@@ -203,13 +215,20 @@ record RestorePlan(
 
     /** @param history newest first */
     private static RestorePlan plan(
-            List<Version> history, Version version, Manifest last, RestoreOptions options, List<String> notes) {
+            List<Version> history, Version version, List<LostNamespace> lost, Manifest last, RestoreOptions options) {
         List<Version> generation = new ArrayList<>(history);
         generation.removeIf(each -> !each.isOfSameNamespace(version));
         Collections.reverse(generation);
         String name = version.record.getSpec().getName();
         long until = untilMillis(options);
-        noteChoice(history, version, options, notes::add);
+        List<String> notes = new ArrayList<>();
+        lost.forEach(each -> notes.add(each.note(version, options)));
+        if (lost.stream().noneMatch(each -> each.returned().isOfSameNamespace(version))) {
+            noteChoice(history, version, options, notes::add);
+        }
+        noteLater(history, version, options, notes::add);
+        List<LostNamespace> removing =
+                lost.stream().filter(each -> each.removesFrom(version, options)).toList();
         NamespaceSpec spec = RestoredSettings.of(
                 generation.stream()
                         .filter(each -> each.timeMillis >= version.timeMillis)
@@ -230,10 +249,12 @@ record RestorePlan(
             Consumer<String> note = text -> notes.add(label + " " + text);
             List<ShardFile> files = ShardHistory.joined(
                     generation.stream().map(each -> each.files.get(number)).toList(), until, note);
-            shards.add(
-                    options.undoRemovals()
-                            ? ShardHistory.asOf(files, times, until, note)
-                            : ShardHistory.latest(files, times, until, note));
+            Shard chosen = options.undoRemovals()
+                    ? ShardHistory.asOf(files, times, until, note)
+                    : ShardHistory.latest(files, times, until, note);
+            shards.add(chosen.withRemovalsOf(removing.stream()
+                    .flatMap(each -> each.changesFrom(number, chosen))
+                    .toList()));
             Version holder = generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment);
             earlier.addShard(files, shards.get(shard).files().get(0));
@@ -255,19 +276,13 @@ record RestorePlan(
                 spec, groups, shards, !exists(last, version.record), version.timeMillis, lastIncrement, notes);
     }
 
-    /** Tells what the increments around the restored time hold that this version lacks. */
+    /** Tells of other namespaces of this name around the restored time. */
     private static void noteChoice(
             List<Version> history, Version version, RestoreOptions options, Consumer<String> note) {
         String name = version.record.getSpec().getName();
         long until = untilMillis(options);
         Version before = firstOrLast(history, each -> each.timeMillis <= until);
-        Optional<LostNamespace> lost = LostNamespace.in(history).stream()
-                .filter(each -> each.returned().isOfSameNamespace(version)
-                        && each.before().get(0).endMillis() < until)
-                .reduce((older, newer) -> newer);
-        if (lost.isPresent()) {
-            note.accept(lost.get().leftOutNote());
-        } else if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
+        if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
             note.accept(name
                     + " was deleted and created again; the earlier namespace is restored only if removals are undone");
         } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {
@@ -284,6 +299,13 @@ record RestorePlan(
                     .ifPresent(earlier -> note.accept(name + " was created again; to get the earlier namespace, undo"
                             + " removals and restore until " + Instant.ofEpochMilli(earlier.endMillis())));
         }
+    }
+
+    /** Tells what later increments of this version's namespace hold that it lacks. */
+    private static void noteLater(
+            List<Version> history, Version version, RestoreOptions options, Consumer<String> note) {
+        String name = version.record.getSpec().getName();
+        long until = untilMillis(options);
         history.stream()
                 .filter(later -> later.timeMillis > version.timeMillis && later.isOfSameNamespace(version))
                 .flatMap(later -> later.groupNames().stream())
