@@ -160,6 +160,10 @@ class RestoreAfterRecoveryIT {
                 await(client.backups().create(backup, BackupOptions.defaults()));
                 put(client, "v1");
                 put(client, "kv:hidden", "v1");
+                client.blocking()
+                        .publish("kv:deleted", OutgoingMessage.of("first").withKey("other"));
+                put(client, "kv:deleted", "secret");
+                put(client, "kv:edited", "secret");
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             cluster.crash(survivor);
@@ -170,6 +174,7 @@ class RestoreAfterRecoveryIT {
                 put(client, "lost");
                 put(client, "kv:hidden", "lost");
                 await(client.deletions().delete(Deletion.of("kv:hidden", 2)));
+                await(client.deletions().delete(Deletion.of("kv:deleted", 2)));
                 await(client.admin()
                         .alterNamespace(NamespaceChange.of("rooms")
                                 .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY))));
@@ -201,6 +206,9 @@ class RestoreAfterRecoveryIT {
         Instant afterLoss = SingleNodeBackups.moment();
         put(client, "nonsense");
         put(client, "kv:hidden", "nonsense");
+        put(client, "kv:deleted", "new");
+        put(client, "kv:edited", "new");
+        await(client.deletions().delete(Deletion.of("kv:edited", 2)));
         await(client.backups().create(backup, BackupOptions.defaults()));
 
         await(client.groups().delete("jobs"));
@@ -221,6 +229,8 @@ class RestoreAfterRecoveryIT {
         assertEquals(List.of("ann", "bob"), users(client, "old-rooms:b"));
         assertTrue(rooms.notes().toString().matches(".*appoint an owner[^(]*\\(1 in rooms:d\\).*"), rooms::toString);
         assertTrue(rooms.notes().toString().matches(".*the same name[^(]*\\(1 in rooms:b\\).*"), rooms::toString);
+        assertTrue(texts(client, "old:deleted").matches("first [A-Z]+"), () -> texts(client, "old:deleted"));
+        assertTrue(texts(client, "old:edited").matches("[A-Z]+"), () -> texts(client, "old:edited"));
         assertEquals("SUPERSEDED SUPERSEDED lost", texts(client, "old:key"));
         assertTrue(report.notes().toString().contains("jobs continues where it was"), report::toString);
         assertTrue(report.notes().toString().contains("looser of each retention limit"), report::toString);

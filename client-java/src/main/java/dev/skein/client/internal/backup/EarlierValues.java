@@ -48,6 +48,9 @@ final class EarlierValues {
         if (plan.hasLaterRemovals() && removals.stream().anyMatch(RemovalTable::hasSuperseded)) {
             find(plan, settled.get(), removals, untilMillis).forEach((key, serial) -> keep(key.channel, serial));
             plan.removalSources().forEach(source -> withholdDeleted(source, plan.settled(), withheld));
+            plan.recoveries()
+                    .forEach(change ->
+                            change.forEachOwnDeletion((channel, shared) -> withhold(channel, shared + 1, withheld)));
         }
     }
 
@@ -150,12 +153,18 @@ final class EarlierValues {
                     if (!kept.isEmpty()
                             && gap.getCause() == GapCause.GAP_CAUSE_DELETED
                             && gap.getLastSerial() > before.lastSerial(channel.getChannelBytes())) {
-                        Set<Long> earlier = kept.headSet(gap.getLastSerial());
-                        withheld.add(channel.getChannel(), earlier.size());
-                        earlier.clear();
+                        withhold(channel.getChannel(), gap.getLastSerial(), withheld);
                     }
                 }
             });
+        }
+    }
+
+    private void withhold(String channel, long beforeSerial, Shortfall withheld) {
+        if (serials.containsKey(channel)) {
+            Set<Long> earlier = of(channel).headSet(beforeSerial);
+            withheld.add(channel, earlier.size());
+            earlier.clear();
         }
     }
 }

@@ -231,6 +231,17 @@ final class EpochChange {
         join((old, shared, later) -> cut(old.getChannel(), later, shared, target));
     }
 
+    /** Passes on each channel in which the later epoch has deleted messages of its own, with the last shared serial. */
+    void forEachOwnDeletion(ObjLongConsumer<String> target) {
+        join((old, shared, later) -> {
+            if (later.stream()
+                    .flatMap(state -> state.getGapsList().stream())
+                    .anyMatch(gap -> gap.getCause() == GapCause.GAP_CAUSE_DELETED && gap.getLastSerial() > shared)) {
+                target.accept(old.getChannel(), shared);
+            }
+        });
+    }
+
     /** Passes on a channel's removals up to a serial. Without records, it was forgotten with all its messages. */
     private static void cut(String channel, List<ChannelState> records, long last, Consumer<ChannelState> target) {
         long first = records.isEmpty() ? Long.MAX_VALUE : records.get(0).getFirstSerial();

@@ -7,7 +7,9 @@ import dev.skein.client.internal.backup.format.ShardFile;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,11 +36,14 @@ record LostNamespace(Version returned, List<Version> before) {
         return found;
     }
 
+    /** Its increments, newest first. They are of several namespaces if the name was used more than once. */
+    Stream<Version> versions() {
+        return before.stream().takeWhile(each -> !each.isOfSameNamespace(returned) && !isOlder(each, returned));
+    }
+
     /** Whether the name had been given away by this time, and the backup does not show that it was back. */
     boolean existedAt(long timeMillis) {
-        boolean created = before.stream()
-                .takeWhile(each -> !each.isOfSameNamespace(returned) && !isOlder(each, returned))
-                .anyMatch(each -> each.isCreatedBy(timeMillis) || each.timeMillis() <= timeMillis);
+        boolean created = versions().anyMatch(each -> each.isCreatedBy(timeMillis) || each.timeMillis() <= timeMillis);
         return created && !hasReturnedAt(timeMillis);
     }
 
@@ -57,16 +62,21 @@ record LostNamespace(Version returned, List<Version> before) {
                         file.record().getTimeMs() <= restored.last().record().getTimeMs())
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
-        int shards = before.get(0).files().size();
+        Set<Long> epochs = new HashSet<>();
+        return versions().filter(each -> epochs.add(each.record().getEpoch())).flatMap(each -> changes(old, each));
+    }
+
+    private Stream<EpochChange> changes(ShardFile old, Version lost) {
+        int shards = lost.files().size();
         return IntStream.range(0, shards).mapToObj(number -> {
-            List<ShardFile> files = ShardFile.linked(filesOf(before.get(0), number));
+            List<ShardFile> files = ShardFile.linked(filesOf(lost, number));
             return EpochChange.toNamespace(old, ShardHistory.chain(files, files.size() - 1), number, shards);
         });
     }
 
     String note(Version restored, RestoreOptions options) {
         String name = returned.record().getSpec().getName();
-        if (restored.isOfSameNamespace(before.get(0))) {
+        if (versions().anyMatch(restored::isOfSameNamespace)) {
             return name + " is the namespace that a forced recovery lost; later deletions and bans do not apply to it";
         }
         return name + " had been created again, which a forced recovery undid"

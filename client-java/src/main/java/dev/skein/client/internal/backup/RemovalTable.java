@@ -75,11 +75,15 @@ final class RemovalTable {
         }
     }
 
-    /** Why a message is gone, according to the last table that says so; null if none does. */
+    /**
+     * Why a message is gone; null if no table says so. It counts as superseded only if no history has removed it in
+     * another way, because a restore may bring superseded messages back.
+     */
     static @Nullable GapCause lastCause(List<RemovalTable> tables, byte[] channel, long serial) {
         GapCause cause = null;
-        for (int i = tables.size() - 1; i >= 0 && cause == null; i--) {
-            cause = tables.get(i).cause(channel, serial);
+        for (int i = tables.size() - 1; i >= 0 && (cause == null || cause == GapCause.GAP_CAUSE_SUPERSEDED); i--) {
+            GapCause here = tables.get(i).cause(channel, serial);
+            cause = here == null ? cause : here;
         }
         return cause;
     }

@@ -114,10 +114,7 @@ record RestorePlan(
         }
 
         long endMillis() {
-            return files.stream()
-                    .mapToLong(file -> file.record().getTimeMs())
-                    .max()
-                    .orElse(timeMillis);
+            return files.stream().mapToLong(file -> file.record().getTimeMs()).reduce(timeMillis, Math::max);
         }
 
         boolean isCreatedBy(long untilMillis) {
@@ -223,9 +220,10 @@ record RestorePlan(
         long until = untilMillis(options);
         List<String> notes = new ArrayList<>();
         lost.forEach(each -> notes.add(each.note(version, options)));
-        if (lost.stream().noneMatch(each -> each.returned().isOfSameNamespace(version))) {
-            noteChoice(history, version, options, notes::add);
-        }
+        List<Version> others = new ArrayList<>(history);
+        lost.forEach(each -> others.removeAll(
+                each.versions().filter(one -> !one.isOfSameNamespace(version)).toList()));
+        noteChoice(others, version, options, notes::add);
         noteLater(history, version, options, notes::add);
         List<LostNamespace> removing =
                 lost.stream().filter(each -> each.removesFrom(version, options)).toList();

@@ -98,7 +98,8 @@ final class RestoreRun {
         Stream<ShardFile> afterRecoveries = plans.stream()
                 .flatMap(plan -> plan.shards().stream())
                 .flatMap(shard -> shard.recoveries().stream())
-                .flatMap(change -> change.later().stream());
+                .flatMap(change -> change.later().stream())
+                .distinct();
         try (FileThreads readers = FileThreads.readers()) {
             readers.forEach(
                     Stream.concat(plans.stream().flatMap(RestorePlan::files), afterRecoveries)
