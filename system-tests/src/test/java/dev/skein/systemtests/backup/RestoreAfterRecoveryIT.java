@@ -164,8 +164,10 @@ class RestoreAfterRecoveryIT {
                         .publish("kv:deleted", OutgoingMessage.of("first").withKey("other"));
                 put(client, "kv:deleted", "secret");
                 put(client, "kv:edited", "secret");
+                put(client, "kv:live", "v1");
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
+            Instant beforeCrash = SingleNodeBackups.moment();
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
                 change(client, "rooms:a", ban("eve"), add("lost"), add("banned"), add("again"));
@@ -175,6 +177,7 @@ class RestoreAfterRecoveryIT {
                 put(client, "kv:hidden", "lost");
                 await(client.deletions().delete(Deletion.of("kv:hidden", 2)));
                 await(client.deletions().delete(Deletion.of("kv:deleted", 2)));
+                put(client, "kv:live", "lost");
                 await(client.admin()
                         .alterNamespace(NamespaceChange.of("rooms")
                                 .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY))));
@@ -191,6 +194,14 @@ class RestoreAfterRecoveryIT {
                         Duration.ofMinutes(2),
                         () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
                 checkOwnState(client, beforeLoss);
+                await(client.backups()
+                        .restore(
+                                backup,
+                                RestoreOptions.defaults()
+                                        .withNamespace("kv")
+                                        .withNewName("first")
+                                        .withUntil(beforeCrash)));
+                assertEquals("v1", texts(client, "first:live"));
             }
         }
     }
@@ -208,6 +219,8 @@ class RestoreAfterRecoveryIT {
         put(client, "kv:hidden", "nonsense");
         put(client, "kv:deleted", "new");
         put(client, "kv:edited", "new");
+        client.blocking().publish("kv:live", OutgoingMessage.of("unrelated").withKey("other"));
+        await(client.deletions().delete(Deletion.of("kv:live", 2)));
         await(client.deletions().delete(Deletion.of("kv:edited", 2)));
         await(client.backups().create(backup, BackupOptions.defaults()));
 
@@ -281,7 +294,7 @@ class RestoreAfterRecoveryIT {
     }
 
     @Test
-    void theTimeChoosesANamespaceWhoseCreationWasLost(@TempDir Path data) throws IOException {
+    void theTimeChoosesANamespaceWhoseCreationWasLost(@TempDir Path data, @TempDir Path forGrowth) throws IOException {
         try (RunningCluster cluster =
                 aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
             List<String> survivor = cluster.nodes().subList(0, 1);
@@ -293,13 +306,15 @@ class RestoreAfterRecoveryIT {
                                 .withChanges()
                                 .withParticipants()));
                 for (String room : ROOMS) {
+                    // The backup has the last room only from after the growth.
+                    await(client.backups().create(backup, KV));
                     change(client, "kv:" + room, RoomChange.create(), add("eve"));
                     publish(client, "kv:" + room, "secret");
                     publish(client, "kv:" + room, "public");
                 }
                 publish(client, "kv:a", "old");
                 assertEquals("old", texts(client, "kv:a"));
-                await(client.backups().create(backup, KV));
+                await(client.backups().create(forGrowth, KV));
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
@@ -311,7 +326,7 @@ class RestoreAfterRecoveryIT {
                 await(client.admin().deleteNamespace("kv", epoch));
                 await(client.backups()
                         .restore(
-                                backup,
+                                forGrowth,
                                 RestoreOptions.defaults().withNamespace("kv").withShards(2)));
                 publish(client, "kv:a", "grown");
                 for (String room : ROOMS) {

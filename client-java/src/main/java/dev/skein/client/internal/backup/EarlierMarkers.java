@@ -33,16 +33,27 @@ final class EarlierMarkers {
 
     /** Takes the runs of a shard in log order. */
     void add(MessageRun run) throws InvalidProtocolBufferException {
+        add(run, removals);
+    }
+
+    /** Takes the runs of a later history after those. It has serials, and thus removals, of its own. */
+    void addOfLaterHistory(MessageRun run, RemovalTable own) throws InvalidProtocolBufferException {
+        if (run.getTimeMs() > untilMillis) {
+            add(run, List.of(own));
+        }
+    }
+
+    private void add(MessageRun run, List<RemovalTable> tables) throws InvalidProtocolBufferException {
         for (int i = 0; i < run.getBodiesCount(); i++) {
             MessageBody body = MessageBody.parseFrom(run.getBodies(i));
             if (ChangeKinds.isMarker(body.getChange())) {
-                add(new Reader(run.getChannel(), Authors.user(body)), run, run.getFirstSerial() + i);
+                add(new Reader(run.getChannel(), Authors.user(body)), run, run.getFirstSerial() + i, tables);
             }
         }
     }
 
-    private void add(Reader reader, MessageRun run, long serial) {
-        GapCause cause = RemovalTable.lastCause(removals, run.getChannelBytes().toByteArray(), serial);
+    private void add(Reader reader, MessageRun run, long serial, List<RemovalTable> tables) {
+        GapCause cause = RemovalTable.lastCause(tables, run.getChannelBytes().toByteArray(), serial);
         boolean later = run.getTimeMs() > untilMillis;
         if (cause == null) {
             Long earlier = removed.remove(reader);

@@ -1,5 +1,7 @@
 package dev.skein.client.internal.backup;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.Sets;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.client.v1.GapCause;
@@ -49,8 +51,8 @@ final class EarlierValues {
             find(plan, settled.get(), removals, untilMillis).forEach((key, serial) -> keep(key.channel, serial));
             plan.removalSources().forEach(source -> withholdDeleted(source, plan.settled(), withheld));
             plan.recoveries()
-                    .forEach(change ->
-                            change.forEachOwnDeletion((channel, shared) -> withhold(channel, shared + 1, withheld)));
+                    .forEach(change -> change.forEachSupersededBeforeDeletion(
+                            (channel, range) -> withhold(channel, range, withheld)));
         }
     }
 
@@ -59,6 +61,10 @@ final class EarlierValues {
         EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
         plan.kept().ifPresent(kept -> kept.forEachRun(markers::add));
         ShardFile.forEachRun(plan.files(), markers::add);
+        for (EpochChange change : plan.recoveries()) {
+            RemovalTable own = RemovalTable.of(change.after()::forEachChannel);
+            ShardFile.forEachRun(change.later(), run -> markers.addOfLaterHistory(run, own));
+        }
     }
 
     private void keep(String channel, long serial) {
@@ -153,16 +159,16 @@ final class EarlierValues {
                     if (!kept.isEmpty()
                             && gap.getCause() == GapCause.GAP_CAUSE_DELETED
                             && gap.getLastSerial() > before.lastSerial(channel.getChannelBytes())) {
-                        withhold(channel.getChannel(), gap.getLastSerial(), withheld);
+                        withhold(channel.getChannel(), Range.closed(0L, gap.getLastSerial() - 1), withheld);
                     }
                 }
             });
         }
     }
 
-    private void withhold(String channel, long beforeSerial, Shortfall withheld) {
+    private void withhold(String channel, Range<Long> range, Shortfall withheld) {
         if (serials.containsKey(channel)) {
-            Set<Long> earlier = of(channel).headSet(beforeSerial);
+            Set<Long> earlier = Sets.subSet(of(channel), range);
             withheld.add(channel, earlier.size());
             earlier.clear();
         }

@@ -21,6 +21,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -38,6 +39,9 @@ final class EpochChange {
     private final ShardFile full;
     private final ShardFile after;
 
+    /** Present if the later files are of another namespace; see {@link #toNamespace}. */
+    private final Optional<ShardFile> origin;
+
     /** The channels that the later files can have. */
     private final Predicate<String> channels;
 
@@ -49,12 +53,14 @@ final class EpochChange {
      * @param later the files of a later epoch, from its full copy on
      */
     EpochChange(ShardFile before, List<ShardFile> later) {
-        this(before, later, channel -> true, false);
+        this(before, later, channel -> true, Optional.empty());
     }
 
-    private EpochChange(ShardFile before, List<ShardFile> later, Predicate<String> channels, boolean recordsAll) {
+    private EpochChange(
+            ShardFile before, List<ShardFile> later, Predicate<String> channels, Optional<ShardFile> origin) {
         this.channels = channels;
-        this.tails = recordsAll ? Map::of : Suppliers.memoize(this::readTails);
+        this.origin = origin;
+        this.tails = origin.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
         this.before = before;
         this.laterFiles = later;
         this.full = later.get(0);
@@ -64,9 +70,12 @@ final class EpochChange {
     /**
      * The change to one shard of another namespace. If that was restored from this one, it records exactly what they
      * share. Otherwise they share nothing.
+     *
+     * @param origin the last file that precedes the other namespace; {@code before} is that file, or continues it
      */
-    static EpochChange toNamespace(ShardFile before, List<ShardFile> later, int shard, int shards) {
-        return new EpochChange(before, later, channel -> ChannelHash.shardOf(channel, shards) == shard, true);
+    static EpochChange toNamespace(ShardFile before, ShardFile origin, List<ShardFile> later, int shard, int shards) {
+        return new EpochChange(
+                before, later, channel -> ChannelHash.shardOf(channel, shards) == shard, Optional.of(origin));
     }
 
     /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
@@ -231,13 +240,20 @@ final class EpochChange {
         join((old, shared, later) -> cut(old.getChannel(), later, shared, target));
     }
 
-    /** Passes on each channel in which the later epoch has deleted messages of its own, with the last shared serial. */
-    void forEachOwnDeletion(ObjLongConsumer<String> target) {
+    /** Passes on the shared serials that the later epoch has superseded, where it has deleted messages of its own. */
+    void forEachSupersededBeforeDeletion(BiConsumer<String, Range<Long>> target) {
         join((old, shared, later) -> {
-            if (later.stream()
+            List<HistoryGap> gaps = later.stream()
                     .flatMap(state -> state.getGapsList().stream())
+                    .toList();
+            if (gaps.stream()
                     .anyMatch(gap -> gap.getCause() == GapCause.GAP_CAUSE_DELETED && gap.getLastSerial() > shared)) {
-                target.accept(old.getChannel(), shared);
+                gaps.stream()
+                        .filter(gap ->
+                                gap.getCause() == GapCause.GAP_CAUSE_SUPERSEDED && gap.getFirstSerial() <= shared)
+                        .forEach(gap -> target.accept(
+                                old.getChannel(),
+                                Range.closed(gap.getFirstSerial(), Math.min(gap.getLastSerial(), shared))));
             }
         });
     }
@@ -301,22 +317,33 @@ final class EpochChange {
     }
 
     private void joinRecorded(Visitor visitor) {
-        long epoch = before.record().getHeader().getEpoch();
+        long epoch = origin.orElse(before).record().getHeader().getEpoch();
         ShardSummary summary = after.forEachChannel(channel -> {});
-        long forgotten = summary.getEpochsList().contains(epoch) ? summary.getSerialFloor() : 0;
-        try (ChannelCursor cursor = new ChannelCursor(Optional.of(after))) {
+        long floor = summary.getEpochsList().contains(epoch) ? summary.getSerialFloor() : 0;
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(after));
+                ChannelCursor copied = new ChannelCursor(origin)) {
             before.forEachChannel(old -> {
                 // Only a channel's first record has its serials.
                 if (old.getLastSerial() > 0 && channels.test(old.getChannel())) {
                     List<ChannelState> later = cursor.find(old.getChannelBytes());
-                    visitor.visit(old, later.isEmpty() ? forgotten : sharedSerial(later.get(0), epoch), later);
+                    // Another namespace can have forgotten only what it had copied.
+                    long forgotten =
+                            origin.isEmpty() ? floor : Math.min(floor, copied.lastSerial(old.getChannelBytes()));
+                    visitor.visit(old, later.isEmpty() ? forgotten : sharedSerial(old, later.get(0), epoch), later);
                 }
             });
         }
     }
 
-    private static long sharedSerial(ChannelState later, long epoch) {
-        return later.getEpochsList().stream()
+    /** The later history descends from the old one's epoch, or both descend from a third. */
+    private static long sharedSerial(ChannelState old, ChannelState later, long epoch) {
+        return old.getEpochsList().stream()
+                .mapToLong(common -> Math.min(common.getSerial(), serialIn(later, common.getEpoch())))
+                .reduce(serialIn(later, epoch), Math::max);
+    }
+
+    private static long serialIn(ChannelState channel, long epoch) {
+        return channel.getEpochsList().stream()
                 .filter(each -> each.getEpoch() == epoch)
                 .mapToLong(Position::getSerial)
                 .findFirst()

@@ -63,14 +63,16 @@ record LostNamespace(Version returned, List<Version> before) {
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
         Set<Long> epochs = new HashSet<>();
-        return versions().filter(each -> epochs.add(each.record().getEpoch())).flatMap(each -> changes(old, each));
+        return versions()
+                .filter(each -> epochs.add(each.record().getEpoch()))
+                .flatMap(each -> changes(restored.last(), old, each));
     }
 
-    private Stream<EpochChange> changes(ShardFile old, Version lost) {
+    private Stream<EpochChange> changes(ShardFile last, ShardFile old, Version lost) {
         int shards = lost.files().size();
         return IntStream.range(0, shards).mapToObj(number -> {
             List<ShardFile> files = ShardFile.linked(filesOf(lost, number));
-            return EpochChange.toNamespace(old, ShardHistory.chain(files, files.size() - 1), number, shards);
+            return EpochChange.toNamespace(last, old, ShardHistory.chain(files, files.size() - 1), number, shards);
         });
     }
 

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /**
  * The rooms of the history before a lossy recovery. A later history may only take access away: its joins and roles
  * concern other messages. It also lacks the changes that were lost, so its record of a user counts only if one of its
- * own messages has changed that, or may have. The heap holds those changes, two serials for each room of the
+ * own messages has changed that, or may have. The heap holds those changes, a few serials for each room of the
  * shard, and one room's participants.
  */
 final class RoomsBeforeRecovery implements AutoCloseable {
@@ -47,13 +47,19 @@ final class RoomsBeforeRecovery implements AutoCloseable {
     private final Map<String, Long> kept = new HashMap<>();
 
     private RoomsBeforeRecovery(EpochChange change) {
-        change.forEachSharedSerial((old, serial) -> remember(old, serial, shared));
+        Map<String, Long> known = new HashMap<>();
+        change.forEachSharedSerial((old, serial) -> {
+            remember(old, serial, shared);
+            remember(old, Math.min(serial, old.getLastSerial()), known);
+        });
         change.forEachKeptSerial((old, serial) -> remember(old, serial, kept));
         ShardFile.forEachRun(change.later(), run -> {
-            if (run.getTimeMs() > change.before().record().getTimeMs() && kept.containsKey(run.getChannel())) {
-                Since channel = since.computeIfAbsent(run.getChannel(), name -> new Since());
-                for (int i = 0; i < run.getBodiesCount(); i++) {
-                    add(MessageBody.parseFrom(run.getBodies(i)), channel);
+            long last = known.getOrDefault(run.getChannel(), Long.MAX_VALUE);
+            for (int i = 0; i < run.getBodiesCount(); i++) {
+                if (run.getFirstSerial() + i > last) {
+                    add(
+                            MessageBody.parseFrom(run.getBodies(i)),
+                            since.computeIfAbsent(run.getChannel(), name -> new Since()));
                 }
             }
         });
