@@ -5,6 +5,7 @@ import static dev.skein.systemtests.backup.Histories.exact;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.CaughtUp;
 import dev.skein.client.Change;
 import dev.skein.client.FoldedQuery;
 import dev.skein.client.Message;
@@ -55,7 +56,11 @@ class GrowthIT extends SingleNodeBackups {
         assertEquals(before, ROOMS.stream().map(GrowthIT::observe).toList());
         assertTrue(ROOMS.stream().allMatch(room -> publish(room, DELETED).duplicate()));
         CompletableFuture<SubscriptionEvent> next = new CompletableFuture<>();
-        Subscription resumed = client.subscribe(ROOMS.get(0), SubscribeOptions.fromPosition(last), next::complete);
+        Subscription resumed = client.subscribe(ROOMS.get(0), SubscribeOptions.fromPosition(last), event -> {
+            if (!(event instanceof CaughtUp)) {
+                next.complete(event);
+            }
+        });
         try (resumed) {
             assertEquals(last.serial() + 1, write(ROOMS.get(0), "bob", "after"));
             assertEquals("after", ((Message) await(next.orTimeout(60, TimeUnit.SECONDS))).text());
