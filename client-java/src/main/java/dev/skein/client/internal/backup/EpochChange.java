@@ -204,8 +204,8 @@ final class EpochChange {
     }
 
     /**
-     * The lost messages that the old epoch had deleted or trimmed, in channels that kept earlier ones. The backup cannot
-     * show which values they had replaced.
+     * The lost messages that the old epoch had deleted or trimmed, in channels that kept earlier ones. The backup
+     * cannot show which values they had replaced.
      */
     Shortfall lostAndRemoved() {
         Shortfall gone = new Shortfall();
