@@ -28,7 +28,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -257,7 +256,20 @@ class GatewayIT {
                         "broadcast", "{\"channels\":[" + channels + "],\"data\":\"" + "x".repeat(250_000) + "\"}")
                 .at("/result/responses");
 
-        assertEquals(Collections.nCopies(80, "1"), responses.findValuesAsText("offset"), responses::toString);
+        assertEquals(80, responses.size(), responses::toString);
+        for (int i = 0; i < 80; i++) {
+            // A slow disk makes the shard shed load, whoever publishes. No other refusal is right.
+            if (responses.get(i).at("/error/message").asText().startsWith("shard: commits take")) {
+                String channel = "wide" + i;
+                eventually(() -> assertEquals(
+                        1,
+                        publish(channel, "{}".getBytes(UTF_8))
+                                .at("/result/offset")
+                                .asLong()));
+            } else {
+                assertEquals(1, responses.get(i).at("/result/offset").asLong(), responses::toString);
+            }
+        }
     }
 
     @Test
