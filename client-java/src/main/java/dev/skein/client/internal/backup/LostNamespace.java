@@ -2,7 +2,6 @@ package dev.skein.client.internal.backup;
 
 import com.google.common.collect.Lists;
 import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.internal.backup.RestorePlan.Version;
 import dev.skein.client.internal.backup.format.ShardFile;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,14 +19,14 @@ import java.util.stream.Stream;
  * @param returned the earlier namespace in its first increment after the recovery
  * @param before the increments before that one, newest first
  */
-record LostNamespace(Version returned, List<Version> before) {
+record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
 
     /** Those of one name, oldest first. The history is newest first. */
-    static List<LostNamespace> in(List<Version> history) {
+    static List<LostNamespace> in(List<NamespaceVersion> history) {
         List<LostNamespace> found = new ArrayList<>();
         for (int i = history.size() - 2; i >= 0; i--) {
-            Version version = history.get(i);
-            List<Version> before = history.subList(i + 1, history.size());
+            NamespaceVersion version = history.get(i);
+            List<NamespaceVersion> before = history.subList(i + 1, history.size());
             if (!version.isOfSameNamespace(before.get(0))
                     && (before.stream().anyMatch(version::isOfSameNamespace) || isOlder(version, before.get(0)))) {
                 found.add(new LostNamespace(version, before));
@@ -37,7 +36,7 @@ record LostNamespace(Version returned, List<Version> before) {
     }
 
     /** Its increments, newest first. They are of several namespaces if the name was used more than once. */
-    Stream<Version> versions() {
+    Stream<NamespaceVersion> versions() {
         return before.stream().takeWhile(each -> !each.isOfSameNamespace(returned) && !isOlder(each, returned));
     }
 
@@ -48,7 +47,7 @@ record LostNamespace(Version returned, List<Version> before) {
     }
 
     /** Whether its removals apply to a restore of this version: a copy may have deleted messages that they share. */
-    boolean removesFrom(Version version, RestoreOptions options) {
+    boolean removesFrom(NamespaceVersion version, RestoreOptions options) {
         return !options.undoRemovals()
                 && version.isOfSameNamespace(returned)
                 && before.stream().anyMatch(returned::isOfSameNamespace)
@@ -68,7 +67,7 @@ record LostNamespace(Version returned, List<Version> before) {
                 .flatMap(each -> changes(restored.last(), old, each));
     }
 
-    private Stream<EpochChange> changes(ShardFile last, ShardFile old, Version lost) {
+    private Stream<EpochChange> changes(ShardFile last, ShardFile old, NamespaceVersion lost) {
         int shards = lost.files().size();
         return IntStream.range(0, shards).mapToObj(number -> {
             List<ShardFile> files = ShardFile.linked(filesOf(lost, number));
@@ -76,7 +75,7 @@ record LostNamespace(Version returned, List<Version> before) {
         });
     }
 
-    String note(Version restored, RestoreOptions options) {
+    String note(NamespaceVersion restored, RestoreOptions options) {
         String name = returned.record().getSpec().getName();
         if (versions().anyMatch(restored::isOfSameNamespace)) {
             return name + " is the namespace that a forced recovery lost; later deletions and bans do not apply to it";
@@ -90,7 +89,7 @@ record LostNamespace(Version returned, List<Version> before) {
     }
 
     /** A shard's files before the recovery, oldest first. */
-    private List<ShardFile> filesOf(Version namespace, int shard) {
+    private List<ShardFile> filesOf(NamespaceVersion namespace, int shard) {
         return Lists.reverse(before).stream()
                 .filter(namespace::isOfSameNamespace)
                 .map(each -> each.files().get(shard))
@@ -107,7 +106,7 @@ record LostNamespace(Version returned, List<Version> before) {
                                 .anyMatch(file -> new EpochChange(last, List.of(file)).hasContinuedAt(timeMillis)));
     }
 
-    private static boolean isOlder(Version one, Version other) {
+    private static boolean isOlder(NamespaceVersion one, NamespaceVersion other) {
         return one.isCreatedBy(other.record().getCreatedMs() - 1);
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import com.google.common.collect.Lists;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -13,7 +14,6 @@ import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -100,34 +99,12 @@ record RestorePlan(
         }
     }
 
-    /** A namespace in one increment. */
-    record Version(int increment, long timeMillis, NamespaceRecord record, List<ShardFile> files) {
-
-        boolean isOfSameNamespace(Version other) {
-            return record.getEpoch() == other.record.getEpoch();
-        }
-
-        List<String> groupNames() {
-            return record.getGroupsList().stream()
-                    .map(group -> group.getSpec().getName())
-                    .toList();
-        }
-
-        long endMillis() {
-            return files.stream().mapToLong(file -> file.record().getTimeMs()).reduce(timeMillis, Math::max);
-        }
-
-        boolean isCreatedBy(long untilMillis) {
-            return record.getCreatedMs() != 0 && record.getCreatedMs() <= untilMillis;
-        }
-    }
-
     /** @param skipped told of each namespace that is left out because it did not exist */
     static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> skipped) {
         long until = untilMillis(options);
         List<String> wanted = options.namespaces();
         Set<String> names = new TreeSet<>();
-        Map<String, List<Version>> histories = new TreeMap<>();
+        Map<String, List<NamespaceVersion>> histories = new TreeMap<>();
         List<Manifest> manifests = new ArrayList<>();
         backup.forEachIncrement(increment -> {
             Manifest manifest = increment.manifest();
@@ -138,7 +115,7 @@ record RestorePlan(
                 if (wanted.isEmpty() || wanted.contains(name)) {
                     histories
                             .computeIfAbsent(name, key -> new ArrayList<>())
-                            .add(new Version(
+                            .add(new NamespaceVersion(
                                     manifest.getIncrement(), manifest.getTimeMs(), record, increment.files(record)));
                 }
             }
@@ -153,29 +130,17 @@ record RestorePlan(
             throw notFound(Checks.text(
                     "until", Instant.ofEpochMilli(until), begin + " or later, because the backup was pruned"));
         }
-        long removalsUntil = options.undoRemovals() ? until : Long.MAX_VALUE;
-        Manifest then = firstOrLast(manifests, manifest -> manifest.getTimeMs() <= removalsUntil);
+        Manifest then = manifests.stream()
+                .filter(manifest -> manifest.getTimeMs() <= removalsUntilMillis(options))
+                .findFirst()
+                .orElse(manifests.get(manifests.size() - 1));
         List<RestorePlan> plans = new ArrayList<>();
-        histories.forEach((name, whole) -> {
-            List<LostNamespace> lost = LostNamespace.in(whole);
-            List<Version> history = lost.stream()
-                    .filter(each -> options.undoRemovals() && each.existedAt(until))
-                    .map(LostNamespace::before)
-                    .findFirst()
-                    .orElse(whole);
-            Version before = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
-            // The namespace of that time may be newer than the last increment before it, or be back after a recovery.
-            Optional<Version> newer = firstAfter(history, removalsUntil)
-                    .filter(next -> next.isCreatedBy(until))
-                    .or(() -> lost.stream()
-                            .map(LostNamespace::returned)
-                            .filter(each -> before.timeMillis > removalsUntil && each.isCreatedBy(until))
-                            .filter(history::contains)
-                            .findFirst());
-            Version version =
-                    newer.filter(next -> !next.isOfSameNamespace(before)).orElse(before);
-            if (!wanted.isEmpty() || newer.isPresent() || exists(then, version.record)) {
-                plans.add(plan(history, version, lost, manifests.get(0), options));
+        histories.forEach((name, history) -> {
+            NamespaceChoice choice = NamespaceChoice.of(history, options);
+            if (!wanted.isEmpty()
+                    || choice.inNextIncrement()
+                    || exists(then, choice.version().record())) {
+                plans.add(plan(choice, manifests.get(0), options));
             } else {
                 skipped.accept(name);
             }
@@ -188,6 +153,11 @@ record RestorePlan(
 
     static long untilMillis(RestoreOptions options) {
         return options.until().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
+    }
+
+    /** The removals up to this time apply. */
+    static long removalsUntilMillis(RestoreOptions options) {
+        return options.undoRemovals() ? untilMillis(options) : Long.MAX_VALUE;
     }
 
     String name() {
@@ -210,133 +180,70 @@ record RestorePlan(
         return shards.stream().flatMap(shard -> shard.files.stream());
     }
 
-    /** @param history newest first */
-    private static RestorePlan plan(
-            List<Version> history, Version version, List<LostNamespace> lost, Manifest last, RestoreOptions options) {
-        List<Version> generation = new ArrayList<>(history);
-        generation.removeIf(each -> !each.isOfSameNamespace(version));
-        Collections.reverse(generation);
-        String name = version.record.getSpec().getName();
+    private static RestorePlan plan(NamespaceChoice choice, Manifest last, RestoreOptions options) {
+        List<NamespaceVersion> history = choice.history();
+        NamespaceVersion version = choice.version();
+        List<NamespaceVersion> generation = Lists.reverse(history).stream()
+                .filter(version::isOfSameNamespace)
+                .toList();
+        String name = version.record().getSpec().getName();
         long until = untilMillis(options);
         List<String> notes = new ArrayList<>();
-        lost.forEach(each -> notes.add(each.note(version, options)));
-        List<Version> others = new ArrayList<>(history);
-        lost.forEach(each -> others.removeAll(
-                each.versions().filter(one -> !one.isOfSameNamespace(version)).toList()));
-        noteChoice(others, version, options, notes::add);
-        noteLater(history, version, options, notes::add);
-        List<LostNamespace> removing =
-                lost.stream().filter(each -> each.removesFrom(version, options)).toList();
+        choice.explain(options, notes::add);
+        List<LostNamespace> removing = choice.lost().stream()
+                .filter(each -> each.removesFrom(version, options))
+                .toList();
         NamespaceSpec spec = RestoredSettings.of(
                 generation.stream()
-                        .filter(each -> each.timeMillis >= version.timeMillis)
-                        .map(each -> each.record.getSpec())
+                        .filter(each -> each.timeMillis() >= version.timeMillis())
+                        .map(each -> each.record().getSpec())
                         .toList(),
                 notes::add);
-        RestoredSettings.compare(spec, version.record.getSpec(), "before the restored time", notes::add);
-        RestoredSettings.compare(spec, history.get(0).record.getSpec(), "after it was created again", notes::add);
+        RestoredSettings.compare(spec, version.record().getSpec(), "before the restored time", notes::add);
+        RestoredSettings.compare(spec, history.get(0).record().getSpec(), "after it was created again", notes::add);
 
-        List<Long> times = generation.stream().map(Version::timeMillis).toList();
+        List<Long> times = generation.stream().map(NamespaceVersion::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         int lastIncrement = 0;
-        EarlierSettings earlier =
-                new EarlierSettings(generation.stream().map(Version::record).toList(), until);
-        for (int shard = 0; shard < version.files.size(); shard++) {
+        EarlierSettings earlier = new EarlierSettings(
+                generation.stream().map(NamespaceVersion::record).toList(), until);
+        for (int shard = 0; shard < version.files().size(); shard++) {
             int number = shard;
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
             List<ShardFile> files = ShardHistory.joined(
-                    generation.stream().map(each -> each.files.get(number)).toList(), until, note);
+                    generation.stream().map(each -> each.files().get(number)).toList(), until, note);
             Shard chosen = options.undoRemovals()
                     ? ShardHistory.asOf(files, times, until, note)
                     : ShardHistory.latest(files, times, until, note);
             shards.add(chosen.withRemovalsOf(removing.stream()
                     .flatMap(each -> each.changesFrom(number, chosen))
                     .toList()));
-            Version holder = generation.get(files.indexOf(shards.get(shard).last()));
-            lastIncrement = Math.max(lastIncrement, holder.increment);
+            NamespaceVersion holder =
+                    generation.get(files.indexOf(shards.get(shard).last()));
+            lastIncrement = Math.max(lastIncrement, holder.increment());
             earlier.addShard(files, shards.get(shard).files().get(0));
             if (spec.getRetention().getLatestPerKey()) {
                 shards.get(shard).kept().ifPresent(kept -> kept.noteUnknownValues(note));
             }
         }
         spec = earlier.applyTo(spec, options.undoRemovals(), notes::add);
-        List<ConsumerGroup> groups = new ArrayList<>(version.record.getGroupsList());
+        List<ConsumerGroup> groups = new ArrayList<>(version.record().getGroupsList());
         if (!options.undoRemovals()) {
             earlier.preferGroupsIn(groups, notes::add);
         }
         history.stream()
-                .filter(each -> each.timeMillis <= until)
+                .filter(each -> each.timeMillis() <= until)
                 .findFirst()
                 .filter(version::isOfSameNamespace)
-                .ifPresent(then -> RestoredGroups.noteLeftOut(then.record.getGroupsList(), groups, notes::add));
+                .ifPresent(then -> RestoredGroups.noteLeftOut(then.record().getGroupsList(), groups, notes::add));
         return new RestorePlan(
-                spec, groups, shards, !exists(last, version.record), version.timeMillis, lastIncrement, notes);
-    }
-
-    /** Tells of other namespaces of this name around the restored time. */
-    private static void noteChoice(
-            List<Version> history, Version version, RestoreOptions options, Consumer<String> note) {
-        String name = version.record.getSpec().getName();
-        long until = untilMillis(options);
-        Version before = firstOrLast(history, each -> each.timeMillis <= until);
-        if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
-            note.accept(name
-                    + " was deleted and created again; the earlier namespace is restored only if removals are undone");
-        } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {
-            note.accept(name + " was created again, and has no increment before the restored time, so removals before"
-                    + " its first one are not undone; the earlier namespace can be restored until "
-                    + Instant.ofEpochMilli(version.record.getCreatedMs() - 1));
-        } else if (version.record.getCreatedMs() > until) {
-            note.accept(name + " was created, or last restored, after the restored time: at "
-                    + Instant.ofEpochMilli(version.record.getCreatedMs()));
-        } else if (options.until().isEmpty()) {
-            history.stream()
-                    .filter(each -> !each.isOfSameNamespace(version))
-                    .findFirst()
-                    .ifPresent(earlier -> note.accept(name + " was created again; to get the earlier namespace, undo"
-                            + " removals and restore until " + Instant.ofEpochMilli(earlier.endMillis())));
-        }
-    }
-
-    /** Tells what later increments of this version's namespace hold that it lacks. */
-    private static void noteLater(
-            List<Version> history, Version version, RestoreOptions options, Consumer<String> note) {
-        String name = version.record.getSpec().getName();
-        long until = untilMillis(options);
-        history.stream()
-                .filter(later -> later.timeMillis > version.timeMillis && later.isOfSameNamespace(version))
-                .flatMap(later -> later.groupNames().stream())
-                .filter(group -> !version.groupNames().contains(group))
-                .distinct()
-                .forEach(group -> note.accept("consumer group " + group
-                        + " is left out, because the last increment before the restored time lacks it"));
-        if (options.undoRemovals() && version.timeMillis <= until && until < version.endMillis()) {
-            note.accept(name + " was being copied at the restored time, so removals since the increment before are"
-                    + " undone too; to keep them, restore until " + Instant.ofEpochMilli(version.endMillis()));
-        }
-        firstAfter(history, version.timeMillis).ifPresent(next -> {
-            if (next.isOfSameNamespace(version)) {
-                RestoredGroups.changes(version.record.getGroupsList(), next.record.getGroupsList())
-                        .forEach(note);
-            }
-            if (!next.isOfSameNamespace(version) && next.record.getCreatedMs() == 0) {
-                note.accept(name + " was created again, perhaps before the restored time; the earlier one is restored");
-            }
-        });
-    }
-
-    private static Optional<Version> firstAfter(List<Version> newestFirst, long timeMillis) {
-        return newestFirst.stream().filter(each -> each.timeMillis > timeMillis).reduce((newer, older) -> older);
+                spec, groups, shards, !exists(last, version.record()), version.timeMillis(), lastIncrement, notes);
     }
 
     private static boolean exists(Manifest manifest, NamespaceRecord namespace) {
         Long epoch = manifest.getExistingMap().get(namespace.getSpec().getName());
         return epoch != null && epoch == namespace.getEpoch();
-    }
-
-    private static <T> T firstOrLast(List<T> items, Predicate<T> wanted) {
-        return items.stream().filter(wanted).findFirst().orElse(items.get(items.size() - 1));
     }
 
     private static SkeinException notFound(String text) {
