@@ -11,6 +11,7 @@ import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Participant;
@@ -24,6 +25,7 @@ import dev.skein.client.admin.EdgeClients;
 import dev.skein.client.admin.EdgeOptions;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
@@ -153,6 +155,14 @@ class RestoreAfterRecoveryIT {
                                 .withShards(1)
                                 .withChanges()
                                 .withParticipants()));
+                await(client.admin()
+                        .createNamespace(NamespaceSpec.builder("marks")
+                                .preset(Preset.CHAT)
+                                .build()
+                                .withShards(1)));
+                publish(client, "marks:a", "1");
+                publish(client, "marks:a", "2");
+                markRead(client, 1);
                 change(client, "rooms:a", RoomChange.create(), add("eve"), add("removed"), add("stays"));
                 change(client, "rooms:c", RoomChange.create(), add("heir"));
                 change(client, "rooms:d", RoomChange.create(), add("bob"));
@@ -173,6 +183,7 @@ class RestoreAfterRecoveryIT {
                 change(client, "rooms:a", ban("eve"), add("lost"), add("banned"), add("again"));
                 change(client, "rooms:a", RoomChange.setRole("stays", RoomRole.OWNER));
                 change(client, "rooms:b", RoomChange.create(), add("bob"));
+                publish(client, "marks:a", "3");
                 put(client, "lost");
                 put(client, "kv:hidden", "lost");
                 await(client.deletions().delete(Deletion.of("kv:hidden", 2)));
@@ -215,6 +226,8 @@ class RestoreAfterRecoveryIT {
         publish(client, "kv:other", "new");
         await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.latest()));
         Instant afterLoss = SingleNodeBackups.moment();
+        markRead(client, 2);
+        assertEquals("1 2 DELETED ", texts(client, "marks:a"));
         put(client, "nonsense");
         put(client, "kv:hidden", "nonsense");
         put(client, "kv:deleted", "new");
@@ -230,11 +243,13 @@ class RestoreAfterRecoveryIT {
                 client.backups().restore(backup, earlier.withNamespace("rooms").withNewName("old-rooms")));
         RestoreReport report = await(
                 client.backups().restore(backup, earlier.withNamespace("kv").withNewName("old")));
+        await(client.backups().restore(backup, earlier.withNamespace("marks").withNewName("old-marks")));
         RestoreOptions later = RestoreOptions.defaults().withUntil(afterLoss).withNamespace("kv");
         await(client.backups().restore(backup, later.withNewName("until")));
         RestoreReport undone = await(
                 client.backups().restore(backup, later.withNewName("undone").withUndoRemovals(true)));
 
+        assertEquals("1 2  3", texts(client, "old-marks:a"));
         assertEquals(List.of("ann", "lost", "stays"), users(client, "old-rooms:a"));
         await(client.rooms().forUser("stays").change("old-rooms:a", add("by the new owner")));
         await(client.rooms().forUser("heir").change("old-rooms:c", add("by the heir")));
@@ -293,8 +308,11 @@ class RestoreAfterRecoveryIT {
         }
     }
 
-    @Test
-    void theTimeChoosesANamespaceWhoseCreationWasLost(@TempDir Path data, @TempDir Path forGrowth) throws IOException {
+    /** If the namespace that returns was restored too, neither descends from the other, but both from a third. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTimeChoosesANamespaceWhoseCreationWasLost(boolean restoredToo, @TempDir Path data, @TempDir Path forGrowth)
+            throws IOException {
         try (RunningCluster cluster =
                 aCluster().withRegions("eu").withZones(3).withShards(1).start(data)) {
             List<String> survivor = cluster.nodes().subList(0, 1);
@@ -312,9 +330,15 @@ class RestoreAfterRecoveryIT {
                     publish(client, "kv:" + room, "secret");
                     publish(client, "kv:" + room, "public");
                 }
-                publish(client, "kv:a", "old");
-                assertEquals("old", texts(client, "kv:a"));
+                long epoch = publish(client, "kv:a", "old").position().epoch();
                 await(client.backups().create(forGrowth, KV));
+                if (restoredToo) {
+                    await(client.admin().deleteNamespace("kv", epoch));
+                    await(client.backups()
+                            .restore(forGrowth, RestoreOptions.defaults().withNamespace("kv")));
+                    await(client.backups().create(backup, KV));
+                }
+                assertEquals("old", texts(client, "kv:a"));
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
@@ -374,6 +398,12 @@ class RestoreAfterRecoveryIT {
 
     private static void change(SkeinClient client, String room, RoomChange... changes) {
         Stream.of(changes).forEach(change -> await(client.rooms().forUser("ann").change(room, change)));
+    }
+
+    private static void markRead(SkeinClient client, long serial) {
+        client.blocking()
+                .publish(
+                        "marks:a", OutgoingMessage.ofChange(Change.read(serial)).withUser("ann"));
     }
 
     private static List<String> users(SkeinClient client, String room) {
