@@ -396,17 +396,17 @@ class RestoreAfterRecoveryIT {
         return Retention.unlimited().withLatestPerKey().withMessagesPerChannel(messagesPerChannel);
     }
 
-    private static void change(SkeinClient client, String room, RoomChange... changes) {
+    static void change(SkeinClient client, String room, RoomChange... changes) {
         Stream.of(changes).forEach(change -> await(client.rooms().forUser("ann").change(room, change)));
     }
 
-    private static void markRead(SkeinClient client, long serial) {
+    static void markRead(SkeinClient client, long serial) {
         client.blocking()
                 .publish(
                         "marks:a", OutgoingMessage.ofChange(Change.read(serial)).withUser("ann"));
     }
 
-    private static List<String> users(SkeinClient client, String room) {
+    static List<String> users(SkeinClient client, String room) {
         return await(client.rooms().participants(ParticipantQuery.of(room))).participants().stream()
                 .map(Participant::user)
                 .sorted()
@@ -489,11 +489,11 @@ class RestoreAfterRecoveryIT {
         assertTrue(Stream.of(notes).allMatch(report.notes().toString()::contains), report::toString);
     }
 
-    private static Receipt publish(SkeinClient client, String channel, String text) {
+    static Receipt publish(SkeinClient client, String channel, String text) {
         return client.blocking().publish(channel, OutgoingMessage.of(text));
     }
 
-    private static SkeinClient connect(RunningCluster cluster, List<String> nodes) {
+    static SkeinClient connect(RunningCluster cluster, List<String> nodes) {
         return SkeinClient.builder()
                 .endpoints(cluster.server(nodes.get(0)).clientAddress())
                 .followRoutes(false)

@@ -19,10 +19,12 @@ final class EarlierMarkers {
 
     private record Reader(String channel, String user) {}
 
+    private record Marker(long serial, long timeMillis) {}
+
     private final List<RemovalTable> removals;
     private final long untilMillis;
     private final ObjLongConsumer<String> found;
-    private final Map<Reader, Long> removed = new HashMap<>();
+    private final Map<Reader, Marker> removed = new HashMap<>();
 
     /** @param found gets the channel and serial of each */
     EarlierMarkers(List<RemovalTable> removals, long untilMillis, ObjLongConsumer<String> found) {
@@ -33,35 +35,43 @@ final class EarlierMarkers {
 
     /** Takes the runs of a shard in log order. */
     void add(MessageRun run) throws InvalidProtocolBufferException {
-        add(run, removals);
+        boolean later = run.getTimeMs() > untilMillis;
+        forEachMarker(run, (reader, serial) -> {
+            GapCause cause =
+                    RemovalTable.lastCause(removals, run.getChannelBytes().toByteArray(), serial);
+            if (cause == null) {
+                Marker earlier = removed.remove(reader);
+                if (later && earlier != null) {
+                    found.accept(reader.channel, earlier.serial);
+                }
+            } else if (!later && cause == GapCause.GAP_CAUSE_DELETED) {
+                removed.put(reader, new Marker(serial, run.getTimeMs()));
+            }
+        });
     }
 
-    /** Takes the runs of a later history after those. It has serials, and thus removals, of its own. */
+    /**
+     * Takes the runs of a later history after those. It has serials, and thus removals, of its own. Its markers are not
+     * restored, even if they are from before the restored time.
+     */
     void addOfLaterHistory(MessageRun run, RemovalTable own) throws InvalidProtocolBufferException {
-        if (run.getTimeMs() > untilMillis) {
-            add(run, List.of(own));
-        }
+        forEachMarker(run, (reader, serial) -> {
+            Marker earlier = removed.get(reader);
+            if (earlier != null
+                    && earlier.timeMillis < run.getTimeMs()
+                    && own.cause(run.getChannelBytes().toByteArray(), serial) == null) {
+                found.accept(reader.channel, earlier.serial);
+            }
+        });
     }
 
-    private void add(MessageRun run, List<RemovalTable> tables) throws InvalidProtocolBufferException {
+    private static void forEachMarker(MessageRun run, ObjLongConsumer<Reader> target)
+            throws InvalidProtocolBufferException {
         for (int i = 0; i < run.getBodiesCount(); i++) {
             MessageBody body = MessageBody.parseFrom(run.getBodies(i));
             if (ChangeKinds.isMarker(body.getChange())) {
-                add(new Reader(run.getChannel(), Authors.user(body)), run, run.getFirstSerial() + i, tables);
+                target.accept(new Reader(run.getChannel(), Authors.user(body)), run.getFirstSerial() + i);
             }
-        }
-    }
-
-    private void add(Reader reader, MessageRun run, long serial, List<RemovalTable> tables) {
-        GapCause cause = RemovalTable.lastCause(tables, run.getChannelBytes().toByteArray(), serial);
-        boolean later = run.getTimeMs() > untilMillis;
-        if (cause == null) {
-            Long earlier = removed.remove(reader);
-            if (later && earlier != null) {
-                found.accept(reader.channel, earlier);
-            }
-        } else if (!later && cause == GapCause.GAP_CAUSE_DELETED) {
-            removed.put(reader, serial);
         }
     }
 }

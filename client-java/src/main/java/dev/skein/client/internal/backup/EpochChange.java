@@ -11,7 +11,6 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
-import dev.skein.proto.replication.v1.ShardSummary;
 import dev.skein.wire.ChannelHash;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,8 +38,10 @@ final class EpochChange {
     private final ShardFile full;
     private final ShardFile after;
 
-    /** Present if the later files are of another namespace; see {@link #toNamespace}. */
-    private final Optional<ShardFile> origin;
+    /** The last file that precedes the later ones. It is {@code before}, except {@link #toNamespace}. */
+    private final ShardFile origin;
+
+    private final Supplier<Map<String, Long>> forgotten;
 
     /** The channels that the later files can have. */
     private final Predicate<String> channels;
@@ -49,19 +50,21 @@ final class EpochChange {
     private final Supplier<Map<String, Tail>> tails;
 
     /**
-     * @param before the last file of the old epoch
+     * @param earlier the files up to the last one of the old epoch
      * @param later the files of a later epoch, from its full copy on
      */
-    EpochChange(ShardFile before, List<ShardFile> later) {
-        this(before, later, channel -> true, Optional.empty());
+    EpochChange(List<ShardFile> earlier, List<ShardFile> later) {
+        this(earlier, later, channel -> true, Optional.empty());
     }
 
+    /** @param restored present if the later files are of another namespace */
     private EpochChange(
-            ShardFile before, List<ShardFile> later, Predicate<String> channels, Optional<ShardFile> origin) {
+            List<ShardFile> earlier, List<ShardFile> later, Predicate<String> channels, Optional<ShardFile> restored) {
         this.channels = channels;
-        this.origin = origin;
-        this.tails = origin.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
-        this.before = before;
+        this.origin = earlier.get(earlier.size() - 1);
+        this.tails = restored.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
+        this.forgotten = Suppliers.memoize(() -> ForgottenChannels.lastSerials(earlier, after()));
+        this.before = restored.orElse(origin);
         this.laterFiles = later;
         this.full = later.get(0);
         this.after = later.get(later.size() - 1);
@@ -71,11 +74,12 @@ final class EpochChange {
      * The change to one shard of another namespace. If that was restored from this one, it records exactly what they
      * share. Otherwise they share nothing.
      *
-     * @param origin the last file that precedes the other namespace; {@code before} is that file, or continues it
+     * @param earlier the files that precede the other namespace; {@code before} is the last of them, or continues it
      */
-    static EpochChange toNamespace(ShardFile before, ShardFile origin, List<ShardFile> later, int shard, int shards) {
+    static EpochChange toNamespace(
+            ShardFile before, List<ShardFile> earlier, List<ShardFile> later, int shard, int shards) {
         return new EpochChange(
-                before, later, channel -> ChannelHash.shardOf(channel, shards) == shard, Optional.of(origin));
+                earlier, later, channel -> ChannelHash.shardOf(channel, shards) == shard, Optional.of(before));
     }
 
     /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
@@ -91,6 +95,10 @@ final class EpochChange {
     @FunctionalInterface
     private interface Visitor {
         void visit(ChannelState old, long sharedSerial, List<ChannelState> later);
+    }
+
+    ShardFile origin() {
+        return origin;
     }
 
     ShardFile before() {
@@ -143,9 +151,26 @@ final class EpochChange {
         }
     }
 
-    /** Passes on each channel of the old epoch with the last serial that the recovery has certainly kept. */
+    /**
+     * Passes on each channel of the old epoch with the last of its serials that the later one certainly shares. Beyond
+     * the origin, a recovery may have assigned the serials again that another namespace had copied.
+     */
     void forEachSharedSerial(ObjLongConsumer<ChannelState> target) {
-        join((old, shared, records) -> target.accept(old, shared));
+        try (ChannelCursor copied = new ChannelCursor(Optional.of(origin))) {
+            join((old, shared, records) -> {
+                long known = Math.max(copied.lastSerial(old.getChannelBytes()), serialIn(old, origin.epoch()));
+                target.accept(old, Math.min(shared, known));
+            });
+        }
+    }
+
+    /** Counts the retained serials that are removed only because the later epoch lacks their channel. */
+    void countForgotten(Shortfall target) {
+        joinRecorded((old, shared, later) -> {
+            if (later.isEmpty()) {
+                target.add(old.getChannel(), shared - old.getFirstSerial() + 1);
+            }
+        });
     }
 
     /**
@@ -317,19 +342,16 @@ final class EpochChange {
     }
 
     private void joinRecorded(Visitor visitor) {
-        long epoch = origin.orElse(before).record().getHeader().getEpoch();
-        ShardSummary summary = after.forEachChannel(channel -> {});
-        long floor = summary.getEpochsList().contains(epoch) ? summary.getSerialFloor() : 0;
-        try (ChannelCursor cursor = new ChannelCursor(Optional.of(after));
-                ChannelCursor copied = new ChannelCursor(origin)) {
+        Map<String, Long> absent = forgotten.get();
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(after))) {
             before.forEachChannel(old -> {
                 // Only a channel's first record has its serials.
                 if (old.getLastSerial() > 0 && channels.test(old.getChannel())) {
                     List<ChannelState> later = cursor.find(old.getChannelBytes());
-                    // Another namespace can have forgotten only what it had copied.
-                    long forgotten =
-                            origin.isEmpty() ? floor : Math.min(floor, copied.lastSerial(old.getChannelBytes()));
-                    visitor.visit(old, later.isEmpty() ? forgotten : sharedSerial(old, later.get(0), epoch), later);
+                    long shared = later.isEmpty()
+                            ? absent.getOrDefault(old.getChannel(), 0L)
+                            : sharedSerial(old, later.get(0), origin.epoch());
+                    visitor.visit(old, shared, later);
                 }
             });
         }

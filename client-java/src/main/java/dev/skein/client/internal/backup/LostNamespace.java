@@ -56,18 +56,17 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
 
     /** Leads from a shard of the earlier namespace to each shard of the lost one. */
     Stream<EpochChange> changesFrom(int shard, RestorePlan.Shard restored) {
-        ShardFile old = ShardFile.linked(filesOf(returned, shard)).stream()
+        List<ShardFile> old = ShardFile.linked(filesOf(returned, shard)).stream()
                 .filter(file ->
                         file.record().getTimeMs() <= restored.last().record().getTimeMs())
-                .reduce((earlier, later) -> later)
-                .orElseThrow();
+                .toList();
         Set<Long> epochs = new HashSet<>();
         return versions()
                 .filter(each -> epochs.add(each.record().getEpoch()))
                 .flatMap(each -> changes(restored.last(), old, each));
     }
 
-    private Stream<EpochChange> changes(ShardFile last, ShardFile old, NamespaceVersion lost) {
+    private Stream<EpochChange> changes(ShardFile last, List<ShardFile> old, NamespaceVersion lost) {
         int shards = lost.files().size();
         return IntStream.range(0, shards).mapToObj(number -> {
             List<ShardFile> files = ShardFile.linked(filesOf(lost, number));
@@ -102,8 +101,8 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
                 .orElseThrow();
         return timeMillis > last.record().getTimeMs()
                 && (returned.timeMillis() <= timeMillis
-                        || returned.files().stream()
-                                .anyMatch(file -> new EpochChange(last, List.of(file)).hasContinuedAt(timeMillis)));
+                        || returned.files().stream().anyMatch(file -> new EpochChange(List.of(last), List.of(file))
+                                .hasContinuedAt(timeMillis)));
     }
 
     private static boolean isOlder(NamespaceVersion one, NamespaceVersion other) {

@@ -41,20 +41,16 @@ final class RoomsBeforeRecovery implements AutoCloseable {
     private final ChannelCursor rooms;
     private final Map<String, Since> since = new HashMap<>();
 
-    /** By old room, the last serial that the recovery has certainly kept, and the last that it may have kept. */
+    /** By old room, the last of its serials that the recovery has certainly kept, and the last that it may have. */
     private final Map<String, Long> shared = new HashMap<>();
 
     private final Map<String, Long> kept = new HashMap<>();
 
     private RoomsBeforeRecovery(EpochChange change) {
-        Map<String, Long> known = new HashMap<>();
-        change.forEachSharedSerial((old, serial) -> {
-            remember(old, serial, shared);
-            remember(old, Math.min(serial, old.getLastSerial()), known);
-        });
+        change.forEachSharedSerial((old, serial) -> remember(old, serial, shared));
         change.forEachKeptSerial((old, serial) -> remember(old, serial, kept));
         ShardFile.forEachRun(change.later(), run -> {
-            long last = known.getOrDefault(run.getChannel(), Long.MAX_VALUE);
+            long last = shared.getOrDefault(run.getChannel(), Long.MAX_VALUE);
             for (int i = 0; i < run.getBodiesCount(); i++) {
                 if (run.getFirstSerial() + i > last) {
                     add(

@@ -25,13 +25,13 @@ final class ShardHistory {
         for (int i = 1; i < all.size(); i++) {
             ShardFile file = all.get(i);
             if (file.isFull() && file.record().getTimeMs() > until) {
-                all.set(i, asIncrement(all.get(i - 1), file, note));
+                all.set(i, asIncrement(all.subList(0, i), file, note));
             }
         }
         return all;
     }
 
-    private static ShardFile asIncrement(ShardFile before, ShardFile full, Consumer<String> note) {
+    private static ShardFile asIncrement(List<ShardFile> before, ShardFile full, Consumer<String> note) {
         try {
             EpochChange change = new EpochChange(before, List.of(full));
             Optional<ShardFile> increment = change.asIncrement();
@@ -55,7 +55,7 @@ final class ShardHistory {
     /** For a history whose full copy is after the restored time, and whose recovery is not. */
     private static Optional<KeptMessages> kept(List<ShardFile> all, int full, Consumer<String> note) {
         try {
-            EpochChange change = new EpochChange(all.get(full - 1), List.of(all.get(full)));
+            EpochChange change = new EpochChange(all.subList(0, full), List.of(all.get(full)));
             KeptMessages kept = KeptMessages.of(chain(all, full - 1), change);
             noteAssumption(change, note);
             return Optional.of(kept);
@@ -75,7 +75,7 @@ final class ShardHistory {
         Deque<List<ShardFile>> later = new ArrayDeque<>();
         for (int i = last; i > 0; i--) {
             if (all.get(i).isFull()
-                    && precedesLoss(new EpochChange(all.get(i - 1), List.of(all.get(i))), until, note)) {
+                    && precedesLoss(new EpochChange(all.subList(0, i), List.of(all.get(i))), until, note)) {
                 later.addFirst(chain(all, last));
                 last = i - 1;
             }
@@ -84,7 +84,7 @@ final class ShardHistory {
         int settled = lastSettled(files, until);
         ShardFile end = all.get(last);
         List<EpochChange> recoveries =
-                later.stream().map(history -> new EpochChange(end, history)).toList();
+                later.stream().map(history -> new EpochChange(files, history)).toList();
         if (!recoveries.isEmpty()) {
             note.accept(beforeRecovery(end) + "; later deletions apply only to messages that the recovery kept");
             recoveries
@@ -142,7 +142,7 @@ final class ShardHistory {
         boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
         if (file.isPresent() && !continued && settled + 1 < all.size()) {
-            EpochChange change = new EpochChange(file.get(), List.of(all.get(settled + 1)));
+            EpochChange change = new EpochChange(all.subList(0, settled + 1), List.of(all.get(settled + 1)));
             if (!precedesLoss(change, until, note)) {
                 note.accept("has no increment between a forced recovery and the restored time, so changes to rooms"
                         + " before the next one are not undone; to get the history before the recovery, restore until "
