@@ -82,6 +82,8 @@ class RestoreAfterLostGrowthIT {
         publish(client, "marks:a", "2");
         markRead(client, 1);
         publish(client, "idle:purged", "secret");
+        List.of("1", "2").forEach(text -> publish(client, "idle:early", text));
+        List.of("1", "2", "3").forEach(text -> publish(client, "idle:late", text));
         Instant beforeNewChannel = SingleNodeBackups.moment();
         publish(client, "idle:new", "never copied");
         await(client.backups().create(backup, BackupOptions.defaults()));
@@ -104,12 +106,21 @@ class RestoreAfterLostGrowthIT {
         await(client.deletions().delete(Deletion.of("rooms:deleted", 4)));
         markRead(client, 2);
         await(client.deletions().delete(Deletion.purgeBefore("idle:purged", 2)));
-        // Channels without messages start at the highest forgotten serial.
+        forgetAndReuse(client, "idle:early", 2);
+        await(client.backups().create(backup, BackupOptions.defaults()));
+        forgetAndReuse(client, "idle:late", 3);
+        await(client.backups().create(backup, BackupOptions.defaults()));
+    }
+
+    /** A channel without messages is at the highest forgotten serial, so each call needs a higher one. */
+    private static void forgetAndReuse(SkeinClient client, String channel, long lastSerial) {
+        await(client.deletions().delete(Deletion.purgeBefore(channel, lastSerial + 1)));
         eventually(
                 Duration.ofMinutes(1),
                 () -> assertEquals(
-                        1, client.blocking().describeChannel("idle:unused").lastSerial()));
-        await(client.backups().create(backup, BackupOptions.defaults()));
+                        lastSerial,
+                        client.blocking().describeChannel("idle:unused").lastSerial()));
+        publish(client, channel, "used again");
     }
 
     private void checkRestores(SkeinClient client, Instant beforeLoss) {
@@ -127,8 +138,11 @@ class RestoreAfterLostGrowthIT {
         assertEquals("1 2 ", texts(client, "old-marks:a"));
         assertEquals("never copied", texts(client, "old-idle:new"));
         assertEquals("RETENTION", texts(client, "old-idle:purged"));
+        assertEquals("RETENTION RETENTION", texts(client, "old-idle:early"));
+        assertEquals("RETENTION RETENTION RETENTION", texts(client, "old-idle:late"));
         assertTrue(
-                idle.notes().toString().matches(".*may have forgotten[^(]*\\(1 in idle:purged\\).*"), idle::toString);
+                idle.notes().toString().matches(".*may have forgotten[^(]*\\(3 in idle:early, idle:purged\\).*"),
+                idle::toString);
     }
 
     private static void create(SkeinClient client, NamespaceSpec spec) {

@@ -300,7 +300,13 @@ class RestoreAfterRecoveryIT {
 
                 await(client.groups().delete("paused"));
 
-                restore(client, "earlier", beforeLoss, "stricter of each edge permission", "jobs continues");
+                restore(
+                        client,
+                        "earlier",
+                        beforeLoss,
+                        "stricter of each edge permission",
+                        "jobs continues",
+                        "after a forced recovery, and may repeat");
 
                 assertEquals("private", texts(client, "earlier:a"));
                 assertTrue(await(client.groups().describe("paused")).group().paused());

@@ -8,7 +8,6 @@ import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
-import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.wire.ChannelHash;
@@ -41,10 +40,7 @@ final class EpochChange {
     /** The last file that precedes the later ones. It is {@code before}, except {@link #toNamespace}. */
     private final ShardFile origin;
 
-    private final Supplier<Map<String, Long>> forgotten;
-
-    /** The channels that the later files can have. */
-    private final Predicate<String> channels;
+    private final SharedSerials shares;
 
     /** By channel, for those that go beyond the recorded prefix in the old epoch. */
     private final Supplier<Map<String, Tail>> tails;
@@ -54,17 +50,15 @@ final class EpochChange {
      * @param later the files of a later epoch, from its full copy on
      */
     EpochChange(List<ShardFile> earlier, List<ShardFile> later) {
-        this(earlier, later, channel -> true, Optional.empty());
+        this(earlier, Optional.empty(), later, channel -> true);
     }
 
-    /** @param restored present if the later files are of another namespace */
     private EpochChange(
-            List<ShardFile> earlier, List<ShardFile> later, Predicate<String> channels, Optional<ShardFile> restored) {
-        this.channels = channels;
-        this.origin = earlier.get(earlier.size() - 1);
-        this.tails = restored.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
-        this.forgotten = Suppliers.memoize(() -> ForgottenChannels.lastSerials(earlier, after()));
-        this.before = restored.orElse(origin);
+            List<ShardFile> earlier, Optional<ShardFile> origin, List<ShardFile> later, Predicate<String> channels) {
+        this.before = earlier.get(earlier.size() - 1);
+        this.origin = origin.orElse(before);
+        this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels);
+        this.tails = origin.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
         this.laterFiles = later;
         this.full = later.get(0);
         this.after = later.get(later.size() - 1);
@@ -74,31 +68,28 @@ final class EpochChange {
      * The change to one shard of another namespace. If that was restored from this one, it records exactly what they
      * share. Otherwise they share nothing.
      *
-     * @param earlier the files that precede the other namespace; {@code before} is the last of them, or continues it
+     * @param origin the last file that precedes the other namespace; the earlier files end with it, or continue it
      */
     static EpochChange toNamespace(
-            ShardFile before, List<ShardFile> earlier, List<ShardFile> later, int shard, int shards) {
+            List<ShardFile> earlier, ShardFile origin, List<ShardFile> later, int shard, int shards) {
         return new EpochChange(
-                earlier, later, channel -> ChannelHash.shardOf(channel, shards) == shard, Optional.of(before));
+                earlier, Optional.of(origin), later, channel -> ChannelHash.shardOf(channel, shards) == shard);
     }
 
     /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
     private static final class Tail {
         long shared;
-        long firstNew = Long.MAX_VALUE;
+        long firstNew;
 
-        Tail(long shared) {
+        Tail(long shared, long firstNew) {
             this.shared = shared;
+            this.firstNew = firstNew;
         }
     }
 
     @FunctionalInterface
     private interface Visitor {
         void visit(ChannelState old, long sharedSerial, List<ChannelState> later);
-    }
-
-    ShardFile origin() {
-        return origin;
     }
 
     ShardFile before() {
@@ -158,19 +149,17 @@ final class EpochChange {
     void forEachSharedSerial(ObjLongConsumer<ChannelState> target) {
         try (ChannelCursor copied = new ChannelCursor(Optional.of(origin))) {
             join((old, shared, records) -> {
-                long known = Math.max(copied.lastSerial(old.getChannelBytes()), serialIn(old, origin.epoch()));
+                long known =
+                        Math.max(copied.lastSerial(old.getChannelBytes()), SharedSerials.serialIn(old, origin.epoch()));
                 target.accept(old, Math.min(shared, known));
             });
         }
     }
 
-    /** Counts the retained serials that are removed only because the later epoch lacks their channel. */
+    /** Counts the retained serials that are removed only because the later epoch may have forgotten their channel. */
     void countForgotten(Shortfall target) {
-        joinRecorded((old, shared, later) -> {
-            if (later.isEmpty()) {
-                target.add(old.getChannel(), shared - old.getFirstSerial() + 1);
-            }
-        });
+        shares.forEach((old, share) ->
+                target.add(old.getChannel(), share.assumed() - Math.max(share.recorded(), old.getFirstSerial() - 1)));
     }
 
     /**
@@ -180,7 +169,7 @@ final class EpochChange {
     void forEachKeptSerial(ObjLongConsumer<ChannelState> target) {
         join((old, shared, later) -> {
             Tail tail = tails.get().get(old.getChannel());
-            target.accept(old, tail == null ? shared : Math.min(later.get(0).getLastSerial(), tail.firstNew - 1));
+            target.accept(old, tail == null ? shared : tail.firstNew - 1);
         });
     }
 
@@ -209,7 +198,7 @@ final class EpochChange {
             join((old, shared, later) -> {
                 RangeSet<Long> back = removed(cursor.find(old.getChannelBytes()));
                 back.removeAll(removed(later));
-                revived.add(old.getChannel(), later.isEmpty() ? 0 : count(back, 1, shared));
+                revived.add(old.getChannel(), count(back, 1, shared));
             });
         }
         return revived;
@@ -299,18 +288,20 @@ final class EpochChange {
 
     private void join(Visitor visitor) {
         Map<String, Tail> known = tails.get();
-        joinRecorded((old, recorded, later) -> {
-            Tail tail = known.get(old.getChannel());
-            visitor.visit(old, tail == null ? recorded : tail.shared, later);
-        });
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(after))) {
+            shares.forEach((old, share) -> {
+                Tail tail = known.get(old.getChannel());
+                visitor.visit(old, tail == null ? share.assumed() : tail.shared, cursor.find(old.getChannelBytes()));
+            });
+        }
     }
 
     /** A message that is not newer than the old epoch's file was kept by the recovery, and so were those before it. */
     private Map<String, Tail> readTails() {
         Map<String, Tail> found = new HashMap<>();
-        joinRecorded((old, recorded, later) -> {
-            if (old.getLastSerial() > recorded && !later.isEmpty()) {
-                found.put(old.getChannel(), new Tail(recorded));
+        shares.forEach((old, share) -> {
+            if (old.getLastSerial() > share.assumed() && share.laterSerial() > 0) {
+                found.put(old.getChannel(), new Tail(share.assumed(), share.laterSerial() + 1));
             }
         });
         ShardFile.forEachRun(found.isEmpty() ? List.of() : List.of(full), run -> {
@@ -324,8 +315,9 @@ final class EpochChange {
         return found;
     }
 
+    /** Without records, the channel was forgotten with all its messages. */
     private static RangeSet<Long> removed(List<ChannelState> channel) {
-        RangeSet<Long> serials = TreeRangeSet.create();
+        RangeSet<Long> serials = TreeRangeSet.create(channel.isEmpty() ? List.of(Range.<Long>all()) : List.of());
         for (ChannelState state : channel) {
             serials.add(Range.closedOpen(0L, state.getFirstSerial()));
             state.getGapsList().stream()
@@ -339,36 +331,5 @@ final class EpochChange {
         return serials.subRangeSet(Range.closedOpen(first, Math.max(first, last + 1))).asRanges().stream()
                 .mapToLong(range -> range.upperEndpoint() - range.lowerEndpoint())
                 .sum();
-    }
-
-    private void joinRecorded(Visitor visitor) {
-        Map<String, Long> absent = forgotten.get();
-        try (ChannelCursor cursor = new ChannelCursor(Optional.of(after))) {
-            before.forEachChannel(old -> {
-                // Only a channel's first record has its serials.
-                if (old.getLastSerial() > 0 && channels.test(old.getChannel())) {
-                    List<ChannelState> later = cursor.find(old.getChannelBytes());
-                    long shared = later.isEmpty()
-                            ? absent.getOrDefault(old.getChannel(), 0L)
-                            : sharedSerial(old, later.get(0), origin.epoch());
-                    visitor.visit(old, shared, later);
-                }
-            });
-        }
-    }
-
-    /** The later history descends from the old one's epoch, or both descend from a third. */
-    private static long sharedSerial(ChannelState old, ChannelState later, long epoch) {
-        return old.getEpochsList().stream()
-                .mapToLong(common -> Math.min(common.getSerial(), serialIn(later, common.getEpoch())))
-                .reduce(serialIn(later, epoch), Math::max);
-    }
-
-    private static long serialIn(ChannelState channel, long epoch) {
-        return channel.getEpochsList().stream()
-                .filter(each -> each.getEpoch() == epoch)
-                .mapToLong(Position::getSerial)
-                .findFirst()
-                .orElse(0);
     }
 }

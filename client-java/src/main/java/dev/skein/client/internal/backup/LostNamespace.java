@@ -56,21 +56,22 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
 
     /** Leads from a shard of the earlier namespace to each shard of the lost one. */
     Stream<EpochChange> changesFrom(int shard, RestorePlan.Shard restored) {
-        List<ShardFile> old = ShardFile.linked(filesOf(returned, shard)).stream()
+        ShardFile old = ShardFile.linked(filesOf(returned, shard)).stream()
                 .filter(file ->
                         file.record().getTimeMs() <= restored.last().record().getTimeMs())
-                .toList();
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
         Set<Long> epochs = new HashSet<>();
         return versions()
                 .filter(each -> epochs.add(each.record().getEpoch()))
-                .flatMap(each -> changes(restored.last(), old, each));
+                .flatMap(each -> changes(restored.files(), old, each));
     }
 
-    private Stream<EpochChange> changes(ShardFile last, List<ShardFile> old, NamespaceVersion lost) {
+    private Stream<EpochChange> changes(List<ShardFile> restored, ShardFile old, NamespaceVersion lost) {
         int shards = lost.files().size();
         return IntStream.range(0, shards).mapToObj(number -> {
             List<ShardFile> files = ShardFile.linked(filesOf(lost, number));
-            return EpochChange.toNamespace(last, old, ShardHistory.chain(files, files.size() - 1), number, shards);
+            return EpochChange.toNamespace(restored, old, ShardHistory.chain(files, files.size() - 1), number, shards);
         });
     }
 

@@ -65,9 +65,11 @@ final class ProgressImport {
 
     RestoredGroups.Progress run(RestorePlan plan) {
         boolean rewound = !failedLater.isEmpty();
+        boolean recovered = false;
         for (RestorePlan.Shard shard : RestoredGroups.shardsOf(group.getSpec().getChannels(), plan.shards())) {
             rewound |= rewind(shard);
             ShardFile known = RestoredGroups.progressFile(group, shard);
+            recovered |= known.epoch() != shard.files().get(0).epoch();
             forEachPending(known, this::add);
             if (!known.equals(shard.last())) {
                 addGrown(known, shard.last());
@@ -80,6 +82,9 @@ final class ProgressImport {
         RestoredGroups.shardsOf(rename(group.getSpec().getChannels()), batches).forEach(this::send);
         if (batches.stream().anyMatch(batch -> batch.channels > RestoreLimits.PENDING_CHANNELS_MAX)) {
             return RestoredGroups.Progress.TOO_MANY_CHANNELS;
+        }
+        if (recovered) {
+            return RestoredGroups.Progress.RECOVERED;
         }
         return rewound ? RestoredGroups.Progress.REWOUND : RestoredGroups.Progress.EXACT;
     }

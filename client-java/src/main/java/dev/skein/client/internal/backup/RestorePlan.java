@@ -76,8 +76,7 @@ record RestorePlan(
             if (!recoveries.isEmpty()) {
                 Shortfall forgotten = new Shortfall();
                 recoveries.forEach(change -> change.countForgotten(forgotten));
-                Instant time =
-                        Instant.ofEpochMilli(recoveries.get(0).origin().record().getTimeMs());
+                Instant time = Instant.ofEpochMilli(last().record().getTimeMs());
                 forgotten
                         .note("leaves out channels that a later history may have forgotten; to get them, undo removals"
                                 + " and restore until " + time)

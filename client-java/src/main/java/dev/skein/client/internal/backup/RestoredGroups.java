@@ -31,6 +31,7 @@ final class RestoredGroups {
     enum Progress {
         EXACT,
         REWOUND,
+        RECOVERED,
         TOO_MANY_CHANNELS,
         BY_TIME
     }
@@ -75,6 +76,8 @@ final class RestoredGroups {
                     case REWOUND ->
                         "where it was in each channel, and may repeat messages in channels that got removed or failed"
                                 + " ones back";
+                    case RECOVERED ->
+                        "where it was in each channel after a forced recovery, and may repeat acknowledged messages";
                     case TOO_MANY_CHANNELS ->
                         "but may repeat acknowledged messages, because more than " + RestoreLimits.PENDING_CHANNELS_MAX
                                 + " channels of a shard have a backlog";
