@@ -201,6 +201,7 @@ final class EpochChange {
                 revived.add(old.getChannel(), count(back, 1, shared));
             });
         }
+        shares.countRevived(revived);
         return revived;
     }
 

@@ -71,19 +71,6 @@ record RestorePlan(
             return new Shard(files, settled, removals, all, removalsMillis, kept);
         }
 
-        /** The backup cannot tell a channel that a later history has forgotten from one that it never had. */
-        void noteForgotten(Consumer<String> note) {
-            if (!recoveries.isEmpty()) {
-                Shortfall forgotten = new Shortfall();
-                recoveries.forEach(change -> change.countForgotten(forgotten));
-                Instant time = Instant.ofEpochMilli(last().record().getTimeMs());
-                forgotten
-                        .note("leaves out channels that a later history may have forgotten; to get them, undo removals"
-                                + " and restore until " + time)
-                        .forEach(note);
-            }
-        }
-
         /** How many of the files lie wholly within the restored time. */
         int settledFiles() {
             return settled.map(files::indexOf).orElse(-1) + 1;
@@ -232,7 +219,7 @@ record RestorePlan(
             shards.add(chosen.withRemovalsOf(removing.stream()
                     .flatMap(each -> each.changesFrom(number, chosen))
                     .toList()));
-            shards.get(shard).noteForgotten(note);
+            ShardHistory.noteForgotten(shards.get(shard).recoveries(), note);
             NamespaceVersion holder =
                     generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment());

@@ -37,6 +37,7 @@ final class ShardHistory {
             Optional<ShardFile> increment = change.asIncrement();
             if (increment.isPresent()) {
                 noteAssumption(change, note);
+                noteForgotten(List.of(change), note);
             }
             return increment.orElse(full);
         } catch (BackupException damaged) {
@@ -50,6 +51,22 @@ final class ShardHistory {
                 .note("assumes that a forced recovery kept the messages whose serials were removed after it; the"
                         + " backup cannot show whether other messages had got those serials")
                 .forEach(note);
+    }
+
+    /**
+     * The backup cannot tell a channel that a later history has forgotten from one that it never had.
+     *
+     * @param changes all lead from the same file
+     */
+    static void noteForgotten(List<EpochChange> changes, Consumer<String> note) {
+        if (!changes.isEmpty()) {
+            Shortfall forgotten = new Shortfall();
+            changes.forEach(change -> change.countForgotten(forgotten));
+            forgotten
+                    .note("leaves out channels that a later history may have forgotten; to get them, undo removals"
+                            + " and restore until " + timeOf(changes.get(0).before()))
+                    .forEach(note);
+        }
     }
 
     /** For a history whose full copy is after the restored time, and whose recovery is not. */
@@ -118,6 +135,7 @@ final class ShardHistory {
                         + " backed-up messages in a forced recovery; to get them, restore until "
                         + timeOf(change.before()));
             }
+            noteForgotten(List.of(change), note);
             change.revived()
                     .note("got removed messages back in a forced recovery; delete them again, unless that has been"
                             + " done")

@@ -6,9 +6,11 @@ import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ final class SharedSerials {
     private final ShardFile full;
     private final Predicate<String> channels;
     private final Supplier<ShardSummary> summary;
+    private final Supplier<ShardSummary> earlierSummary;
 
     /** For the channels with assumed serials, the last one that is not newer than everything forgotten. */
     private final Supplier<Map<String, Long>> oldEnough = Suppliers.memoize(this::readOldEnough);
@@ -51,11 +54,35 @@ final class SharedSerials {
         this.full = full;
         this.channels = channels;
         this.summary = Suppliers.memoize(() -> full.forEachChannel(channel -> {}));
+        this.earlierSummary = Suppliers.memoize(() -> last().forEachChannel(channel -> {}));
     }
 
     /** Passes on the channels of the earlier history in the order of their names. */
     void forEach(BiConsumer<ChannelState, Share> target) {
         join(oldEnough.get(), target);
+    }
+
+    /** Counts the messages that the later history still has of the channels that the earlier one had forgotten. */
+    void countRevived(Shortfall target) {
+        ShardSummary then = earlierSummary.get();
+        if (then.getSerialFloor() == 0) {
+            return;
+        }
+        Set<String> forgotten = new HashSet<>();
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(last()))) {
+            full.forEachChannel(later -> {
+                if (later.getLastSerial() > 0
+                        && later.getFirstSerial() <= then.getSerialFloor()
+                        && cursor.find(later.getChannelBytes()).isEmpty()) {
+                    forgotten.add(later.getChannel());
+                }
+            });
+        }
+        ShardFile.forEachRun(forgotten.isEmpty() ? List.of() : List.of(full), run -> {
+            if (run.getTimeMs() <= then.getFloorTimeMs() && forgotten.contains(run.getChannel())) {
+                target.add(run.getChannel(), run.getBodiesCount());
+            }
+        });
     }
 
     /** The last serial that a channel shares with an epoch. */
@@ -93,7 +120,7 @@ final class SharedSerials {
 
     private void join(Map<String, Long> limits, BiConsumer<ChannelState, Share> target) {
         try (ChannelCursor cursor = new ChannelCursor(Optional.of(full))) {
-            earlier.get(earlier.size() - 1).forEachChannel(old -> {
+            last().forEachChannel(old -> {
                 // Only a channel's first record has its serials.
                 if (old.getLastSerial() > 0 && channels.test(old.getChannel())) {
                     long limit = Math.min(forgettable(old), limits.getOrDefault(old.getChannel(), Long.MAX_VALUE));
@@ -112,16 +139,28 @@ final class SharedSerials {
         long recorded = old.getEpochsList().stream()
                 .mapToLong(common -> Math.min(common.getSerial(), serialIn(later, common.getEpoch())))
                 .reduce(serialIn(later, epoch), Math::max);
-        return new Share(
-                recorded, Math.max(recorded, Math.min(limit, later.getFirstSerial() - 1)), later.getLastSerial());
+        // A channel that was used again records the floor at the recovery. That is higher only if nothing was lost.
+        long assumed = limit > recorded && recorded <= earlierSummary.get().getSerialFloor()
+                ? Math.max(recorded, Math.min(limit, later.getFirstSerial() - 1))
+                : recorded;
+        return new Share(recorded, assumed, later.getLastSerial());
     }
 
     /** The last serial that the later history can have had and forgotten. */
     private long forgettable(ChannelState old) {
         List<Long> ancestors = summary.get().getEpochsList();
-        long inherited = ancestors.contains(epoch)
+        // A survivor that knew no committed entry records no ancestor, whatever it has kept.
+        long inherited = ancestors.contains(epoch) || namespaceEpoch(full) == namespaceEpoch(last())
                 ? old.getLastSerial()
                 : ancestors.stream().mapToLong(each -> serialIn(old, each)).reduce(0, Math::max);
         return Math.min(inherited, summary.get().getSerialFloor());
+    }
+
+    private ShardFile last() {
+        return earlier.get(earlier.size() - 1);
+    }
+
+    private static long namespaceEpoch(ShardFile file) {
+        return file.record().getHeader().getNamespaceEpoch();
     }
 }
