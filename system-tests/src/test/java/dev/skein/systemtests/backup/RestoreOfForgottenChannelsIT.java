@@ -7,6 +7,7 @@ import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
 import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Deletion;
@@ -76,7 +77,7 @@ class RestoreOfForgottenChannelsIT {
         RestoreOptions until = RestoreOptions.defaults().withUntil(beforeLoss);
         restore(client, "earlier", "earlier-then", until);
         restore(client, "later", "later-then", until);
-        restore(client, "doubt", "doubt-undone", until.withUndoRemovals(true));
+        String undone = restore(client, "doubt", "doubt-undone", until.withUndoRemovals(true));
         String revived = restore(client, "earlier", "earlier-now", RestoreOptions.defaults());
 
         assertTrue(texts(client, "earlier-then:a").matches("[A-Z]*"), () -> texts(client, "earlier-then:a"));
@@ -84,6 +85,7 @@ class RestoreOfForgottenChannelsIT {
         assertEquals("RETENTION", texts(client, "later-then:a"));
         assertEquals("lost beyond the floor", texts(client, "later-then:lost"));
         assertEquals("lost", texts(client, "doubt-undone:lost"));
+        assertFalse(undone.contains("leaves out"), undone);
         for (String notes : List.of(
                 restore(client, "doubt", "doubt-then", until),
                 restore(client, "doubt", "doubt-now", RestoreOptions.defaults()))) {

@@ -212,7 +212,10 @@ record RestorePlan(
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
             List<ShardFile> files = ShardHistory.joined(
-                    generation.stream().map(each -> each.files().get(number)).toList(), until, note);
+                    generation.stream().map(each -> each.files().get(number)).toList(),
+                    until,
+                    options.undoRemovals(),
+                    note);
             Shard chosen = options.undoRemovals()
                     ? ShardHistory.asOf(files, times, until, note)
                     : ShardHistory.latest(files, times, until, note);

@@ -20,24 +20,25 @@ final class ShardHistory {
      * Links a shard's files, oldest first. A full copy after the restored time continues the files before it unless its
      * recovery is seen to have lost part of them. Only those have the messages that were removed in between.
      */
-    static List<ShardFile> joined(List<ShardFile> files, long until, Consumer<String> note) {
+    static List<ShardFile> joined(List<ShardFile> files, long until, boolean undoRemovals, Consumer<String> note) {
         List<ShardFile> all = new ArrayList<>(ShardFile.linked(files));
         for (int i = 1; i < all.size(); i++) {
             ShardFile file = all.get(i);
             if (file.isFull() && file.record().getTimeMs() > until) {
-                all.set(i, asIncrement(all.subList(0, i), file, note));
+                all.set(i, asIncrement(all.subList(0, i), file, undoRemovals, note));
             }
         }
         return all;
     }
 
-    private static ShardFile asIncrement(List<ShardFile> before, ShardFile full, Consumer<String> note) {
+    private static ShardFile asIncrement(
+            List<ShardFile> before, ShardFile full, boolean undoRemovals, Consumer<String> note) {
         try {
             EpochChange change = new EpochChange(before, List.of(full));
             Optional<ShardFile> increment = change.asIncrement();
             if (increment.isPresent()) {
                 noteAssumption(change, note);
-                noteForgotten(List.of(change), note);
+                noteForgotten(undoRemovals ? List.of() : List.of(change), note);
             }
             return increment.orElse(full);
         } catch (BackupException damaged) {
