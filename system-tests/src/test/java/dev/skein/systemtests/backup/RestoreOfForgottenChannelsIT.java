@@ -47,6 +47,10 @@ class RestoreOfForgottenChannelsIT {
                                     NamespaceSpec.named(name).withShards(1).withRetention(forgetting)));
                     publish(client, name + ":a", "secret");
                 }
+                await(client.admin()
+                        .createNamespace(
+                                NamespaceSpec.named("reused").withShards(1).withRetention(forgetting)));
+                publish(client, "reused:other", "kept");
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             cluster.crash(survivor);
@@ -54,7 +58,9 @@ class RestoreOfForgottenChannelsIT {
                 publish(client, "later:lost", "lost");
                 publish(client, "later:lost", "beyond the floor");
                 publish(client, "doubt:lost", "lost");
-                forget(client, "earlier");
+                publish(client, "reused:a", "secret");
+                await(client.backups().create(backup, BackupOptions.defaults()));
+                forget(client, "earlier", "reused");
                 await(client.backups().create(backup, BackupOptions.defaults()));
             }
             Instant beforeLoss = SingleNodeBackups.moment();
@@ -71,17 +77,24 @@ class RestoreOfForgottenChannelsIT {
 
     private void checkRestores(SkeinClient client, Instant beforeLoss) {
         publish(client, "doubt:a", "newer than the lost message");
+        assertEquals(1, publish(client, "reused:a", "new").serial());
+        Instant afterLoss = SingleNodeBackups.moment();
         forget(client, "later", "doubt");
         await(client.backups().create(backup, BackupOptions.defaults()));
 
         RestoreOptions until = RestoreOptions.defaults().withUntil(beforeLoss);
         restore(client, "earlier", "earlier-then", until);
         restore(client, "later", "later-then", until);
+        restore(client, "reused", "reused-then", until);
+        restore(client, "reused", "reused-after", RestoreOptions.defaults().withUntil(afterLoss));
         String undone = restore(client, "doubt", "doubt-undone", until.withUndoRemovals(true));
         String revived = restore(client, "earlier", "earlier-now", RestoreOptions.defaults());
 
         assertTrue(texts(client, "earlier-then:a").matches("[A-Z]*"), () -> texts(client, "earlier-then:a"));
         assertTrue(revived.matches(".*got removed messages back[^(]*\\(1 in earlier:a\\).*"), revived);
+        assertEquals(2, publish(client, "reused-then:a", "next").serial());
+        assertEquals("RETENTION next", texts(client, "reused-then:a"));
+        assertEquals("new", texts(client, "reused-after:a"));
         assertEquals("RETENTION", texts(client, "later-then:a"));
         assertEquals("lost beyond the floor", texts(client, "later-then:lost"));
         assertEquals("lost", texts(client, "doubt-undone:lost"));

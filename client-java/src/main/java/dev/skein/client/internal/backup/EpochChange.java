@@ -121,7 +121,7 @@ final class EpochChange {
 
     /** The full copy as a file that continues the old epoch, unless the recovery has certainly lost part of that. */
     Optional<ShardFile> asIncrement() {
-        return !hasLostSerials() && revived().isEmpty()
+        return !hasLostSerials() && !shares.hasLostFloor() && revived().isEmpty()
                 ? Optional.of(full.asIncrement(repeatedRuns()))
                 : Optional.empty();
     }

@@ -62,24 +62,21 @@ final class SharedSerials {
         join(oldEnough.get(), target);
     }
 
+    /**
+     * Whether the later history lacks that the earlier one forgot a channel. It can then assign the same serials again,
+     * and its records do not describe the earlier messages.
+     */
+    boolean hasLostFloor() {
+        return summary.get().getSerialFloor() < earlierSummary.get().getSerialFloor()
+                || summary.get().getFloorTimeMs() < earlierSummary.get().getFloorTimeMs()
+                || !belowEarlierFloor().isEmpty();
+    }
+
     /** Counts the messages that the later history still has of the channels that the earlier one had forgotten. */
     void countRevived(Shortfall target) {
-        ShardSummary then = earlierSummary.get();
-        if (then.getSerialFloor() == 0) {
-            return;
-        }
-        Set<String> forgotten = new HashSet<>();
-        try (ChannelCursor cursor = new ChannelCursor(Optional.of(last()))) {
-            full.forEachChannel(later -> {
-                if (later.getLastSerial() > 0
-                        && later.getFirstSerial() <= then.getSerialFloor()
-                        && cursor.find(later.getChannelBytes()).isEmpty()) {
-                    forgotten.add(later.getChannel());
-                }
-            });
-        }
+        Set<String> forgotten = belowEarlierFloor();
         ShardFile.forEachRun(forgotten.isEmpty() ? List.of() : List.of(full), run -> {
-            if (run.getTimeMs() <= then.getFloorTimeMs() && forgotten.contains(run.getChannel())) {
+            if (run.getTimeMs() <= earlierSummary.get().getFloorTimeMs() && forgotten.contains(run.getChannel())) {
                 target.add(run.getChannel(), run.getBodiesCount());
             }
         });
@@ -92,6 +89,25 @@ final class SharedSerials {
                 .mapToLong(Position::getSerial)
                 .findFirst()
                 .orElse(0);
+    }
+
+    /** The later channels that the earlier history lacks, and that start lower than a new one of its own would. */
+    private Set<String> belowEarlierFloor() {
+        long floor = earlierSummary.get().getSerialFloor();
+        if (floor == 0) {
+            return Set.of();
+        }
+        Set<String> found = new HashSet<>();
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(last()))) {
+            full.forEachChannel(later -> {
+                if (later.getLastSerial() > 0
+                        && later.getFirstSerial() <= floor
+                        && cursor.find(later.getChannelBytes()).isEmpty()) {
+                    found.add(later.getChannel());
+                }
+            });
+        }
+        return found;
     }
 
     private Map<String, Long> readOldEnough() {
