@@ -38,24 +38,22 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- jraft-core 1.4.1 is generated for protobuf 3.x and fails to start with 4.x; grpc-java still builds on 3.25. -->
     <jraft.version>1.4.1</jraft.version>
+    <!-- Protobuf 4 warns that JRaft's generated code is too old for it, and grpc-java builds on 3.25. Stubs that are
+         generated for 4 would also break the programs that use skein-proto with protobuf 3. -->
     <protobuf.version>3.25.9</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <!-- The newest patch of the release line that grpc-netty is built on. -->
     <netty.version>4.2.22.Final</netty.version>
     <!-- It must not need a newer Netty. -->
     <async-http-client.version>3.0.15</async-http-client.version>
-    <!-- Newest stub generator published for linux-x86_64; its stubs run on any newer grpc-java. -->
-    <grpc-generator.version>1.83.1</grpc-generator.version>
     <!-- The one that grpc-protobuf brings, which is built on protobuf 3. -->
     <common-protos.version>2.64.1</common-protos.version>
-    <!-- The one that gRPC is built on. -->
-    <guava.version>33.7.2-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <zstd.version>1.6.0-3</zstd.version>
     <metrics.version>4.2.40</metrics.version>
@@ -70,27 +68,29 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- The clients that docs/benchmarks.md was measured with. -->
-    <kafka.version>4.1.1</kafka.version>
-    <jnats.version>2.21.1</jnats.version>
+    <kafka.version>4.4.0</kafka.version>
+    <jnats.version>2.26.4</jnats.version>
     <jmh.version>1.37</jmh.version>
-    <junit.version>5.14.4</junit.version>
-    <archunit.version>1.4.1</archunit.version>
+    <junit.version>6.1.3</junit.version>
+    <archunit.version>1.5.1</archunit.version>
+    <!-- From 1.10 on, it writes unrelated text to the test output. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
     <!-- A published client that the edge is tested with; those for JavaScript are in system-tests/src/test/resources/sdk. -->
     <centrifuge-java.version>0.4.1</centrifuge-java.version>
     <!-- The reference verifier that webhook signatures are tested with. -->
-    <standardwebhooks.version>1.1.1</standardwebhooks.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
 
-    <surefire.version>3.5.2</surefire.version>
-    <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
-    <spotless.version>2.46.1</spotless.version>
-    <palantir.version>2.74.0</palantir.version>
-    <!-- Newer versions of Error Prone need JDK 21. -->
-    <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.12.10</nullaway.version>
+    <surefire.version>3.7.0</surefire.version>
+    <protobuf-plugin.version>5.1.14</protobuf-plugin.version>
+    <spotless.version>3.12.0</spotless.version>
+    <palantir.version>2.103.0</palantir.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <lint.skip>false</lint.skip>
+    <!-- By itself, -DskipTests would skip only the unit tests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- Most tests run much code a few times each, so the optimizing compiler costs more than it saves. Without it the
          code cache defaults to 48 MiB, which the tests of one module can fill. -->
     <it.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.compiler>
@@ -100,6 +100,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.jvmArgs>
       -Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
       -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
       -Dskein.sim.times=${skein.sim.times} -Dskein.version=${project.version} ${test.pages}
     </test.jvmArgs>
@@ -193,6 +194,11 @@
       </dependency>
       <!-- grpc-services asks for the jre flavour, everything else of grpc for android's: one version, the larger one. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone.version}</version>
+      </dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency>
@@ -285,25 +291,25 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
             </archive>
           </configuration>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.0</version>
+          <version>3.16.0</version>
           <configuration>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
@@ -362,7 +368,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -370,7 +376,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <!-- Static checks of new files. The phase follows package, which is all that the scripts run. -->
@@ -408,14 +414,14 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>3.8</version></requireMavenVersion>
-                <requireJavaVersion><version>17</version></requireJavaVersion>
+                <requireMavenVersion><version>3.10</version></requireMavenVersion>
+                <requireJavaVersion><version>25</version></requireJavaVersion>
                 <requireUpperBoundDeps/>
                 <bannedDependencies>
                   <excludes>

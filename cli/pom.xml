@@ -12,7 +12,7 @@
   <name>Skein :: cli</name>
 
   <properties>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <commonmark.version>0.27.0</commonmark.version>
+    <commonmark.version>0.33.0</commonmark.version>
   </properties>
 
   <dependencies>

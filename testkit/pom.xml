@@ -60,7 +60,6 @@
               <excludeClassifiers>tests</excludeClassifiers>
               <excludeGroupIds>org.junit,org.opentest4j,org.apiguardian</excludeGroupIds>
               <outputDirectory>${project.build.outputDirectory}/META-INF/skein-server</outputDirectory>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

@@ -14,13 +14,8 @@ concurrency:
 
 jobs:
   test:
-    name: Java ${{ matrix.java }}
     runs-on: ubuntu-24.04
     timeout-minutes: 150
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -30,14 +25,19 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
+      - name: Install Maven 3.10
+        run: |
+          mvn -B -N dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin \
+            -DoutputDirectory="$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >> "$GITHUB_PATH"
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: test-reports-java-${{ matrix.java }}
+          name: test-reports
           path: "**/target/*-reports"

@@ -13,7 +13,7 @@
   <name>Skein :: example spring-boot</name>
 
   <properties>
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Its few tests log to the console, as those of an application would. -->
     <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
   </properties>

@@ -20,7 +20,7 @@ skein_java() {
   if [[ -n "${JAVA_HOME:-}" ]]; then
     printf '%s/bin/java' "$JAVA_HOME"
   else
-    command -v java || skein_fail "java: not found (expected: Java 17 or later on the PATH, or JAVA_HOME)"
+    command -v java || skein_fail "java: not found (expected: Java 25 or later on the PATH, or JAVA_HOME)"
   fi
 }
 
@@ -57,7 +57,7 @@ skein_build() {
   local module="${1:-}" built="$skein_root/dist/target/assembled"
   [[ -z "$module" ]] || built="$skein_root/$module/target/skein-$module.jar"
   skein_is_stale "$built" || return 0
-  command -v mvn > /dev/null || skein_fail "mvn: not found (expected: Maven 3.8 or later on the PATH)"
+  command -v mvn > /dev/null || skein_fail "mvn: not found (expected: Maven 3.10 or later on the PATH)"
   mkdir -p "$skein_root/.skein"
   (
     # Two scripts at once must not build into the same directories.

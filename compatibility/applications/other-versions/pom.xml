@@ -10,7 +10,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>4.29.3</version>
+      <version>4.37.1</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

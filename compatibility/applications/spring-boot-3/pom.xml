@@ -11,7 +11,7 @@
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>3.5.6</version>
+        <version>3.5.16</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -32,8 +32,7 @@ class ArchiveIT {
     private static final long MEBIBYTE = 1 << 20;
 
     /** A runtime that prints its arguments, and stands in for training and assembly. It loads only an empty cache. */
-    private static final String STAND_IN_JAVA_25 =
-            """
+    private static final String STAND_IN_JAVA_25 = """
             set -e
             mkdir -p new/bin
             echo 'JAVA_VERSION="25.0.2"' > new/release
@@ -73,9 +72,7 @@ class ArchiveIT {
 
     @Test
     void holdsWhatAnApplicationNeedsOutsideACheckout() throws IOException {
-        installation.run(
-                0,
-                """
+        installation.run(0, """
                 set -ex
                 cd "$INSTALLATION/share"
                 ls ../CHANGELOG.md openapi.yaml proto/skein/client/v1/messaging.proto examples/chat/page/index.html
@@ -84,8 +81,7 @@ class ArchiveIT {
                 if command -v npm; then
                   tar -tzf client-js/skein-client-%s.tgz package/dist/index.js package/LICENSE
                 fi
-                """
-                        .formatted(Installation.VERSION));
+                """.formatted(Installation.VERSION));
     }
 
     @Test
@@ -126,9 +122,7 @@ class ArchiveIT {
 
     @Test
     void theServiceAcceptsTheExampleConfigurationAfterTheStepsInItsComments() throws IOException {
-        String checked = installation.run(
-                0,
-                """
+        String checked = installation.run(0, """
                 set -e
                 local_paths() { sed "s|/etc/skein|$PWD/etc|g; s|/opt/skein|'$INSTALLATION'|g" "$INSTALLATION/$1"; }
                 mkdir etc
@@ -145,14 +139,12 @@ class ArchiveIT {
     @Test
     void namesAMissingOrOldRuntime() throws IOException {
         assertTrue(installation.run(1, "JAVA_HOME=/nowhere skein --help").contains("JAVA_HOME: /nowhere (expected:"));
-        String old = installation.run(
-                1,
-                """
+        String old = installation.run(1, """
                 mkdir -p old/bin && touch old/bin/java && chmod +x old/bin/java
-                echo 'JAVA_VERSION="1.8.0_402"' > old/release
+                echo 'JAVA_VERSION="21.0.1"' > old/release
                 JAVA_HOME=$PWD/old skein --help
                 """);
-        assertTrue(old.contains("version 1.8.0_402 (expected: Java 17 or later"), old);
+        assertTrue(old.contains("version 21.0.1 (expected: Java 25 or later"), old);
     }
 
     @Test
@@ -239,13 +231,9 @@ class ArchiveIT {
 
     @Test
     void commandsLoadTheirClassesFromTheArchives() throws IOException {
-        String loaded = installation.run(
-                0,
-                """
+        String loaded = installation.run(0, """
                 set -e
                 unset SKEIN_CACHE
-                # Java 17 does not archive the classes of jars whose path has a space.
-                cp -R "$INSTALLATION" copy && PATH=$PWD/copy/bin:$PATH
                 skein --create-class-archives
                 export SKEIN_JAVA_OPTS=-Xlog:class+load
                 { skein dev --help; skein --version; } | grep -E 'dev.skein.*Main '
@@ -268,12 +256,9 @@ class ArchiveIT {
     }
 
     @Test
-    void onJava25AServerGetsTheAotCacheOfItsOwnRuntimeUnlessTheUserChoosesOne() throws IOException {
-        List<String> starts = installation
-                .run(
-                        0,
-                        STAND_IN_JAVA_25
-                                + """
+    void aServerGetsTheAotCacheOfItsOwnRuntimeUnlessTheUserChoosesOne() throws IOException {
+        List<String> starts =
+                installation.run(0, STAND_IN_JAVA_25 + """
                         skein server
                         skein --create-aot-cache > /dev/null
                         skein server
@@ -285,9 +270,7 @@ class ArchiveIT {
                         echo damage >> new/cache/node-*.aot
                         skein server 2> /dev/null
                         ls "$SKEIN_CACHE"
-                        """)
-                .lines()
-                .toList();
+                        """).lines().toList();
         assertEquals(7, starts.size(), starts::toString);
         assertTrue(starts.get(0).contains("-XX:+UseCompactObjectHeaders"), starts::toString);
         assertEquals(
@@ -302,9 +285,6 @@ class ArchiveIT {
 
     @Test
     void namesWhatPreventsAnAotCache() throws IOException {
-        String old = installation.run(
-                1, STAND_IN_JAVA_25 + "echo 'JAVA_VERSION=\"21.0.1\"' > new/release; skein --create-aot-cache");
-        assertTrue(old.contains("version 21.0.1 (expected: Java 25 or later"), old);
         String unwritable = installation.run(
                 1, STAND_IN_JAVA_25 + "export SKEIN_CACHE=new/release/cache; skein server; skein --create-aot-cache");
         assertTrue(unwritable.contains("SkeinServerMain"), unwritable);
@@ -312,15 +292,12 @@ class ArchiveIT {
     }
 
     private static String complete(String words) throws IOException {
-        return installation.run(
-                0,
-                """
+        return installation.run(0, """
                 source "$INSTALLATION/share/skein-completion.bash"
                 COMP_WORDS=(%s) && COMP_CWORD=$((${#COMP_WORDS[@]} - 1)) && COMP_LINE="${COMP_WORDS[*]}"
                 _complete_skein 2> /dev/null
                 echo "${COMPREPLY[@]}"
-                """
-                        .formatted(words));
+                """.formatted(words));
     }
 
     private static long serverHeap(String options) throws IOException {

@@ -110,7 +110,7 @@ class PublishBudgetIT {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> DATA_PATH.matcher(thread.getName()).matches())
-                .map(thread -> Map.entry(thread.getId(), threads.getThreadAllocatedBytes(thread.getId())))
+                .map(thread -> Map.entry(thread.threadId(), threads.getThreadAllocatedBytes(thread.threadId())))
                 .filter(thread -> thread.getValue() >= 0)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
+import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -51,6 +52,8 @@ final class WebhookReceiver implements AutoCloseable {
                 return true;
             } catch (WebhookVerificationException invalid) {
                 return false;
+            } catch (EmptyWebhookSecretException empty) {
+                throw new AssertionError(empty);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.age;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.Locale;
 import java.util.Map;
 
@@ -50,6 +51,7 @@ record Finding(
         return new Finding(part, "not measured", why, "-", Verdict.FAILED, Map.of());
     }
 
+    @FormatMethod
     static String text(String format, Object... arguments) {
         return String.format(Locale.ROOT, format, arguments);
     }

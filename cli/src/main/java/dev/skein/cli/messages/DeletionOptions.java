@@ -106,7 +106,7 @@ final class DeletionOptions {
             if (preview.messages() > MESSAGES_SHOWN) {
                 lines.add("  ...");
             }
-            return lines;
+            return List.copyOf(lines);
         } catch (SkeinException unreadable) {
             // Deleting does not need the permission to read.
             return List.of();

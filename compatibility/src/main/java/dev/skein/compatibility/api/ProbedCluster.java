@@ -28,8 +28,24 @@ final class ProbedCluster implements AutoCloseable {
     static final String WEBHOOK_URL = "https://127.0.0.1:" + PORT + "/hook";
 
     private static final String ROOT_KEY = "root.this-secret-opens-only-the-probed-cluster";
-    private static final String CONFIGURATION =
-            """
+    private static final String EDGE_TLS = "    tls: {certificate: '$DIR/$ID.pem', key: '$DIR/$ID-key.pem'}\n";
+
+    private final Path directory;
+    private final EmbeddedCluster nodes;
+    private final List<SkeinServer> servers;
+
+    private ProbedCluster(Path directory, EmbeddedCluster nodes) {
+        this.directory = directory;
+        this.nodes = nodes;
+        this.servers = nodes.running().stream().map(nodes::server).toList();
+    }
+
+    /** Only the last node's edge uses TLS. */
+    static ProbedCluster start(Path directory) throws IOException {
+        Files.writeString(directory.resolve("root.key"), ROOT_KEY);
+        cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
+        String webhooks = "  webhooks: {allow: ['" + WEBHOOK_URL + "']}\n";
+        String template = """
             cluster:
               name: probed
               timing: lan
@@ -48,25 +64,7 @@ final class ProbedCluster implements AutoCloseable {
               access: {rootKey: '$DIR/root.key'}
               edge:
                 listen: "127.0.0.1:0"
-            """;
-    private static final String EDGE_TLS = "    tls: {certificate: '$DIR/$ID.pem', key: '$DIR/$ID-key.pem'}\n";
-
-    private final Path directory;
-    private final EmbeddedCluster nodes;
-    private final List<SkeinServer> servers;
-
-    private ProbedCluster(Path directory, EmbeddedCluster nodes) {
-        this.directory = directory;
-        this.nodes = nodes;
-        this.servers = nodes.running().stream().map(nodes::server).toList();
-    }
-
-    /** Only the last node's edge uses TLS. */
-    static ProbedCluster start(Path directory) throws IOException {
-        Files.writeString(directory.resolve("root.key"), ROOT_KEY);
-        cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
-        String webhooks = "  webhooks: {allow: ['" + WEBHOOK_URL + "']}\n";
-        String template = CONFIGURATION.formatted(PORT, PORT + 1, PORT + 2, PORT + 3, PORT + 4, PORT + 5);
+            """.formatted(PORT, PORT + 1, PORT + 2, PORT + 3, PORT + 4, PORT + 5);
         List<SkeinConfig> configs = Stream.of("a", "b", "c")
                 .map(id -> (template + (id.equals("c") ? EDGE_TLS : "") + webhooks).replace("$ID", id))
                 .map(text -> SkeinConfig.parse(text.replace("$DIR", directory.toString()), "probed.yaml"))

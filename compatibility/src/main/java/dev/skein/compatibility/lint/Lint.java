@@ -139,7 +139,7 @@ public final class Lint {
             return true;
         }
         Path output = Files.createDirectories(module.resolve("target/lint"));
-        List<String> options = new ArrayList<>(List.of("--release", "17", "-encoding", "UTF-8", "-proc:none"));
+        List<String> options = new ArrayList<>(List.of("--release", "25", "-encoding", "UTF-8", "-proc:none"));
         options.addAll(List.of("-Werror", "-Xlint:-options", "-implicit:none", "-d", output.toString()));
         options.addAll(List.of("-classpath", classPath));
         options.addAll(List.of("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW", plugin));

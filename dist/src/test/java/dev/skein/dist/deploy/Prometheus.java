@@ -12,15 +12,6 @@ import java.util.stream.Collectors;
 /** A Prometheus server that scrapes pods every second, with the labels that the chart's PodMonitor sets. */
 final class Prometheus {
 
-    private static final String CONFIGURATION =
-            """
-            global: {scrape_interval: 1s, evaluation_interval: 1s}
-            rule_files: ["%s"]
-            scrape_configs:
-              - job_name: skein
-                static_configs: [%s]
-            """;
-
     private final Host host;
     private final String url;
     private final Host.Running server;
@@ -33,9 +24,14 @@ final class Prometheus {
                                 pod.name(),
                                 pod.name().split("-", -1)[1]))
                 .collect(Collectors.joining(", "));
-        Path file = Files.writeString(
-                host.directory().resolve("prometheus.yaml"),
-                CONFIGURATION.formatted(DeployFiles.path("monitoring/alerts.yaml"), targets));
+        Path file = Files.writeString(host.directory().resolve("prometheus.yaml"), """
+            global: {scrape_interval: 1s, evaluation_interval: 1s}
+            rule_files: ["%s"]
+            scrape_configs:
+              - job_name: skein
+                static_configs: [%s]
+            """.formatted(
+                        DeployFiles.path("monitoring/alerts.yaml"), targets));
         String address = host.newAddress() + ":9090";
         this.host = host;
         this.url = "http://" + address;

@@ -75,7 +75,8 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
     public List<String> line() {
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(runtimeFlags());
+        // The JVM warns of native code and of sun.misc.Unsafe unless they are allowed.
+        line.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         line.addAll(classPath.startsWith(SERVER_CLASS_PATH) ? archiveFlags() : List.of());
         line.addAll(jvmFlags);
         line.add("-cp");
@@ -85,26 +86,18 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
         return line;
     }
 
-    /** From Java 24 on, the JVM warns of native code and of sun.misc.Unsafe unless they are allowed. */
-    private static List<String> runtimeFlags() {
-        return Runtime.version().feature() < 24
-                ? List.of()
-                : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-    }
-
     /** The launcher's class data archive, if it has one. It fits the class paths of this installation only. */
     private static List<String> archiveFlags() {
         String archive = System.getProperty("skein.classes");
         if (archive == null || !Files.exists(Path.of(archive))) {
             return List.of();
         }
-        List<String> flags = new ArrayList<>(
-                List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-Xlog:all=error,cds=off:stderr"));
-        if (Runtime.version().feature() >= 25) {
-            // The archive fits only the object layout that the launcher uses.
-            flags.add("-XX:+UseCompactObjectHeaders");
-        }
-        return flags;
+        // The archive fits only the object layout that the launcher uses.
+        return List.of(
+                "-XX:SharedArchiveFile=" + archive,
+                "-XX:+UseCompactObjectHeaders",
+                "-Xlog:disable",
+                "-Xlog:all=error,cds=off:stderr");
     }
 
     /** The variables that every node needs. */

@@ -116,6 +116,6 @@ public final class WanRemote implements Wan {
 
     @Override
     public void close() {
-        // The JDK's client has no close before Java 21; its threads are daemons and end with it.
+        http.shutdown();
     }
 }

@@ -30,7 +30,7 @@ public final class VoterChoice {
     private static final Comparator<List<NodeRecord>> QUALITY = Comparator.comparing(
                     (List<NodeRecord> voters) -> survivesLossOfAny(voters, NodeRecord::getRegion))
             .thenComparing(voters -> survivesLossOfAny(voters, VoterChoice::zone))
-            .thenComparing(List::size);
+            .thenComparingInt(List::size);
 
     private final List<NodeRecord> present;
     private final List<String> regions;

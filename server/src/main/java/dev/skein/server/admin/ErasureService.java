@@ -59,7 +59,7 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
     /** The shards with dead letters of each erasure, known once those are unreadable. A forgotten one starts again. */
     private final Map<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>> surveys = CacheBuilder.newBuilder()
             .maximumSize(SURVEYS_MAX)
-            .expireAfterAccess(1, TimeUnit.MINUTES)
+            .expireAfterAccess(Duration.ofMinutes(1))
             .<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>>build()
             .asMap();
 
@@ -193,9 +193,10 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
     /** Never fails: a node that does not respond is pending. */
     private CompletableFuture<EraseResponse> askAll(ControlState state, EraseOnNodeRequest request) {
         List<NodeId> nodes = PeerCalls.members(state);
-        PeerCall<List<PendingErasure>> call = PeerCall.write(Duration.ofMillis(nodeTimeoutMillis()), node -> node.call(
-                        NodeErasureGrpc.getEraseOnNodeMethod(), request)
-                .thenApply(EraseOnNodeResponse::getPendingList));
+        PeerCall<List<PendingErasure>> call = PeerCall.write(
+                Duration.ofMillis(nodeTimeoutMillis()),
+                node -> node.call(NodeErasureGrpc.getEraseOnNodeMethod(), request)
+                        .thenApply(EraseOnNodeResponse::getPendingList));
         return peers.atEach(nodes, call).thenApply(responses -> {
             EraseResponse.Builder response = EraseResponse.newBuilder();
             for (NodeId node : nodes) {

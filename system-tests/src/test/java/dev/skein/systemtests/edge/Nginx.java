@@ -17,32 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** An nginx on loopback that balances requests over gateways, adds a path prefix, and refuses WebSockets. */
 final class Nginx implements Proxy, AutoCloseable {
 
-    private static final String CONFIGURATION =
-            """
-            daemon off;
-            master_process off;
-            pid nginx.pid;
-            events {}
-            http {
-              access_log access.log;
-              client_body_temp_path temp;
-              proxy_temp_path temp;
-              fastcgi_temp_path temp;
-              scgi_temp_path temp;
-              uwsgi_temp_path temp;
-              upstream gateways { %s }
-              server {
-                listen 127.0.0.1:%d;
-                location /realtime/ {
-                  if ($http_upgrade) { return 403; }
-                  proxy_pass http://gateways/;
-                  proxy_http_version 1.1;
-                  proxy_set_header Host $http_host;
-                }
-              }
-            }
-            """;
-
     private final Path program;
     private final int port = Ports.free(1).get(0);
     private @Nullable Process process;
@@ -70,7 +44,30 @@ final class Nginx implements Proxy, AutoCloseable {
     public void start(Path directory, List<String> gateways) throws IOException {
         String servers = gateways.stream().map(each -> "server " + each + ";").collect(Collectors.joining(" "));
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve("nginx.conf"), CONFIGURATION.formatted(servers, port));
+        Files.writeString(directory.resolve("nginx.conf"), """
+            daemon off;
+            master_process off;
+            pid nginx.pid;
+            events {}
+            http {
+              access_log access.log;
+              client_body_temp_path temp;
+              proxy_temp_path temp;
+              fastcgi_temp_path temp;
+              scgi_temp_path temp;
+              uwsgi_temp_path temp;
+              upstream gateways { %s }
+              server {
+                listen 127.0.0.1:%d;
+                location /realtime/ {
+                  if ($http_upgrade) { return 403; }
+                  proxy_pass http://gateways/;
+                  proxy_http_version 1.1;
+                  proxy_set_header Host $http_host;
+                }
+              }
+            }
+            """.formatted(servers, port));
         process = new ProcessBuilder(program.toString(), "-p", directory + "/", "-c", "nginx.conf", "-e", "stderr")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -94,10 +94,10 @@ final class SharedSerials {
     /** The later channels that the earlier history lacks, and that start lower than a new one of its own would. */
     private Set<String> belowEarlierFloor() {
         long floor = earlierSummary.get().getSerialFloor();
-        if (floor == 0) {
-            return Set.of();
-        }
         Set<String> found = new HashSet<>();
+        if (floor == 0) {
+            return found;
+        }
         try (ChannelCursor cursor = new ChannelCursor(Optional.of(last()))) {
             full.forEachChannel(later -> {
                 if (later.getLastSerial() > 0

@@ -2,7 +2,6 @@ package dev.skein.examples.orders;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
@@ -10,7 +9,6 @@ import dev.skein.client.SkeinClient;
 import dev.skein.examples.orders.OrderController.Appended;
 import dev.skein.examples.orders.OrderController.Event;
 import dev.skein.testkit.SkeinExtension;
-import io.netty.util.Version;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -81,7 +79,8 @@ class OrdersIT {
 
     @Test
     void theApplicationSeesOnlyItsOwnLibraries() {
-        assertTrue(Version.identify().get("netty-common").artifactVersion().startsWith("4.1."));
+        // Spring Boot has Jackson 3, and the server Jackson 2.
+        assertThrows(ClassNotFoundException.class, () -> Class.forName("com.fasterxml.jackson.databind.ObjectMapper"));
         assertThrows(ClassNotFoundException.class, () -> Class.forName("dev.skein.server.SkeinServerMain"));
     }
 

@@ -189,13 +189,13 @@ final class MachineAdapter extends StateMachineAdapter {
         }
     }
 
-    /** Not EIO, after which JRaft would stop the group for good: the snapshot before this one still stands, and the next one is tried later. */
     /** Lists the files of a snapshot's directory in its description. Only some shards have the second one. */
     static boolean addFiles(SnapshotWriter writer) {
         return writer.addFile(SNAPSHOT_FILE)
                 && (!Files.exists(Path.of(writer.getPath(), SnapshotFile.HEADS)) || writer.addFile(SnapshotFile.HEADS));
     }
 
+    /** Not EIO, after which JRaft would stop the group for good. The earlier snapshot stays; JRaft retries later. */
     private static Status notWritten(String why) {
         return new Status(RaftError.EAGAIN, "snapshot not written: %s", why);
     }

@@ -113,13 +113,13 @@ public final class AdminRelay extends HandlerRegistry {
                 .call(storageNode(), AdminGrpc.getRevokeTokensMethod(), request, CALL_TIMEOUT);
     }
 
-    /** The ports open only after a storage node has responded. */
     /** The same for a step of erasing a user. */
     public CompletableFuture<EraseUserResponse> eraseUser(EraseUserRequest request, String authorization) {
         return new RelayedCredential(authorization, "")
                 .call(storageNode(), ErasureGrpc.getEraseUserMethod(), request, CALL_TIMEOUT);
     }
 
+    /** The ports open only after a storage node has responded. */
     private Channel storageNode() {
         return follower.storageNode().orElseThrow();
     }

@@ -29,7 +29,7 @@ public final class LetterCommands {
 
     /** Shards that have just timed out. Their commands fail at once, so that they do not occupy the relay's threads. */
     private final Cache<ShardId, Boolean> stalled = CacheBuilder.newBuilder()
-            .expireAfterWrite(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .expireAfterWrite(Duration.ofSeconds(TIMEOUT_SECONDS))
             .build();
 
     private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
@@ -50,9 +50,10 @@ public final class LetterCommands {
                 .setNamespaceEpoch(namespace.getEpoch())
                 .setCommand(command)
                 .build();
-        PeerCall<Void> call = PeerCall.write(Duration.ofSeconds(TIMEOUT_SECONDS + 1), leader -> leader.call(
-                                DeadLetterRelayGrpc.getProposeLettersMethod(), request)
-                        .thenAccept(applied -> {}))
+        PeerCall<Void> call = PeerCall.write(
+                        Duration.ofSeconds(TIMEOUT_SECONDS + 1),
+                        leader -> leader.call(DeadLetterRelayGrpc.getProposeLettersMethod(), request)
+                                .thenAccept(applied -> {}))
                 .locally(() -> proposeHere(request))
                 .once();
         return messaging

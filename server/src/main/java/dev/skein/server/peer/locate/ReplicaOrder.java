@@ -106,7 +106,7 @@ public final class ReplicaOrder {
                         new Ranked(node, isSuspect(node), !placed.contains(node) || moving.test(node), rttMicros(node)))
                 .sorted(Comparator.comparing(Ranked::suspect)
                         .thenComparing(Ranked::moving)
-                        .thenComparing(Ranked::rttMicros)
+                        .thenComparingLong(Ranked::rttMicros)
                         .thenComparing(ranked -> !preferred.equals(Optional.of(ranked.node()))))
                 .toList();
     }

@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import dev.skein.server.embedded.EmbeddedCluster;
 import dev.skein.server.testing.TestNodes;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -132,7 +134,10 @@ class OpenApiIT {
     private static void assertValid(JsonNode schema, JsonNode value) {
         ObjectNode root = schema.deepCopy();
         root.set("components", document.get("components"));
-        JsonSchemaFactory validators = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
-        assertEquals(Set.of(), validators.getSchema(root).validate(value), value::toString);
+        SchemaRegistry validators = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
+        assertEquals(
+                List.of(),
+                validators.getSchema(root.toString()).validate(value.toString(), InputFormat.JSON),
+                value::toString);
     }
 }

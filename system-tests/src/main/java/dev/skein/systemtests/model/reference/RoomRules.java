@@ -37,7 +37,7 @@ public record RoomRules(ChannelModel channel, String name, Item item, boolean by
         boolean joins = change.filter(each -> each.action() == JOIN).isPresent()
                 && settings().open();
         if (byUser && role() == RoomRole.NONE && !needsNoRoom && !joins) {
-            return Set.of(Reason.NOT_PARTICIPANT);
+            return EnumSet.of(Reason.NOT_PARTICIPANT);
         }
         Set<Reason> reasons = EnumSet.noneOf(Reason.class);
         if (change.filter(this::conflicts).isPresent()) {
