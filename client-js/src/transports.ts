@@ -31,7 +31,7 @@ export class Transports {
     this.#usable = (['websocket', 'http_stream'] as const)
       .filter((each) => present[each] && (transport ?? each) === each);
     check(this.#usable.length > 0 || transport !== 'http_stream', 'ReadableStream', 'missing', 'a runtime that has it');
-    check(this.#usable.length > 0, 'websocket', 'missing', 'the class from the package ws, or Node.js 22');
+    check(this.#usable.length > 0, 'websocket', 'missing', 'a WebSocket class, in the runtime or in this option');
     this.fetch = (url: string, init: RequestInit) => (options.fetch ?? fetch)(url, init);
   }
 

@@ -17,6 +17,7 @@ class Surface {
   constructor(program, sources) {
     this.checker = program.getTypeChecker();
     this.sources = sources;
+    this.program = program;
   }
 
   addExports(entries) {
@@ -67,7 +68,7 @@ class Surface {
 
   #isOfDependency({ aliasSymbol, symbol }) {
     const file = (aliasSymbol ?? symbol)?.declarations?.[0].getSourceFile();
-    return file && !file.fileName.startsWith(this.sources) && !file.hasNoDefaultLib;
+    return file && !file.fileName.startsWith(this.sources) && !this.program.isSourceFileDefaultLibrary(file);
   }
 
   #members(path, type, verb) {

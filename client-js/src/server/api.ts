@@ -135,7 +135,7 @@ export class SkeinApi {
   }
 
   /** Calls any method once, such as `presence` or `disconnect`. `timeoutMs` overrides the option of that name. */
-  async call<T = unknown>(method: string, request: object, timeoutMs: number = this.#callTimeoutMs): Promise<T> {
+  async call<T = unknown>(method: string, request: object, timeoutMs = this.#callTimeoutMs): Promise<T> {
     const url = this.#urls[0] ?? '';
     const body = JSON.stringify(request);
     try {

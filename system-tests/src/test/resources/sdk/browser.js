@@ -3,27 +3,16 @@ const fs = require('fs');
 const path = require('path');
 const { chromium } = require('playwright-core');
 
-const FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+const FLAGS = ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
 const TIMEOUT = 30_000;
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'chrome'];
 const pages = new Map();
 let browser;
 
-// The one that npm brings along with the libraries it needs, where it is made for this machine; else one of the machine's own.
-// The environment variable SKEIN_CHROMIUM names another one.
-async function executable() {
+// The browser that SKEIN_CHROMIUM names, or else the first one on the PATH.
+function executable() {
   if (process.env.SKEIN_CHROMIUM) {
     return process.env.SKEIN_CHROMIUM;
-  }
-  if (process.platform === 'linux' && process.arch === 'x64') {
-    const home = path.join(__dirname, 'chromium');
-    process.env.TMPDIR = home;
-    process.env.AWS_LAMBDA_JS_RUNTIME = 'nodejs20.x'; // has it unpack the libraries, too
-    fs.mkdirSync(home, { recursive: true });
-    const file = await require('@sparticuz/chromium').executablePath();
-    const fonts = [path.join(home, 'fonts'), '/usr/share/fonts'].map((folder) => `<dir>${folder}</dir>`).join('');
-    fs.writeFileSync(path.join(home, 'fonts', 'fonts.conf'), `<fontconfig>${fonts}<cachedir>${path.join(home, 'cache')}</cachedir></fontconfig>`);
-    return file;
   }
   const files = process.env.PATH.split(path.delimiter).flatMap((folder) => NAMES.map((name) => path.join(folder, name)));
   return files.find((file) => fs.existsSync(file));
@@ -35,7 +24,7 @@ function say(line) {
 
 const actions = {
   async launch() {
-    const executablePath = await executable();
+    const executablePath = executable();
     browser = executablePath && (await chromium.launch({ executablePath, headless: true, args: FLAGS }));
     return browser?.version();
   },
