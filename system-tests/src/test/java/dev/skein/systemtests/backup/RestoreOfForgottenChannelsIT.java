@@ -88,10 +88,18 @@ class RestoreOfForgottenChannelsIT {
         restore(client, "reused", "reused-then", until);
         restore(client, "reused", "reused-after", RestoreOptions.defaults().withUntil(afterLoss));
         String undone = restore(client, "doubt", "doubt-undone", until.withUndoRemovals(true));
-        String revived = restore(client, "earlier", "earlier-now", RestoreOptions.defaults());
+        RestoreOptions undo = RestoreOptions.defaults().withUndoRemovals(true);
+        String between = restore(client, "later", "later-between", undo.withUntil(afterLoss));
 
         assertTrue(texts(client, "earlier-then:a").matches("[A-Z]*"), () -> texts(client, "earlier-then:a"));
-        assertTrue(revived.matches(".*got removed messages back[^(]*\\(1 in earlier:a\\).*"), revived);
+        for (String notes : List.of(
+                restore(client, "earlier", "earlier-now", RestoreOptions.defaults()),
+                restore(client, "earlier", "earlier-undone", undo.withUntil(SingleNodeBackups.moment())))) {
+            assertTrue(notes.matches(".*got removed messages back[^(]*\\(1 in earlier:a\\).*"), notes);
+        }
+        assertEquals("secret", texts(client, "later-between:a"));
+        assertFalse(between.contains("leaves out"), between);
+        assertTrue(undone.matches(".*assumes that a forced recovery kept[^(]*\\([^)]*doubt:lost\\).*"), undone);
         assertEquals(2, publish(client, "reused-then:a", "next").serial());
         assertEquals("RETENTION next", texts(client, "reused-then:a"));
         assertEquals("new", texts(client, "reused-after:a"));

@@ -377,6 +377,58 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
+    void aSerialIsNotAssignedAgainIfItsMessageWasCopiedAndDeletedLater() {
+        createNamespace(NamespaceSpec.named("copied").withShards(1));
+        publish("copied:a", "one");
+        create("copied");
+        publish("copied:a", "two");
+        Instant until = moment();
+        publish("copied:a", "later");
+        create("copied");
+        await(client.deletions().delete(Deletion.of("copied:a", 2)));
+        create("copied");
+
+        restore(RESTORE.withNewName("copied-copy").withUntil(until));
+
+        assertEquals(3, publish("copied-copy:a", "fresh").serial());
+        assertEquals("one DELETED fresh", texts(client, "copied-copy:a"));
+    }
+
+    @Test
+    void notesCountUncopiedMessagesOnceAndTellOfForgottenChannels() {
+        createNamespace(NamespaceSpec.named("gone")
+                .withShards(1)
+                .withRetention(Retention.unlimited().withForgetChannelsAfter(Duration.ofSeconds(1))));
+        create("gone");
+        publish("gone:forgotten", "one");
+        await(client.deletions().delete(Deletion.purgeBefore("gone:forgotten", 2)));
+        eventually(
+                Duration.ofMinutes(1),
+                () -> assertEquals(
+                        1, client.blocking().describeChannel("gone:unused").lastSerial()));
+        publish("gone:new", "starts above the floor");
+        Instant first = moment();
+        publish("gone:new", "later");
+        create("gone");
+        publish("gone:purged", "two");
+        publish("gone:purged", "three");
+        Instant second = moment();
+        await(client.deletions()
+                .delete(Deletion.purgeBefore(
+                        "gone:purged", publish("gone:purged", "kept").serial())));
+        create("gone");
+
+        RestoreReport forgotten = undo("gone", first);
+        RestoreReport purged =
+                restore(RESTORE.withNewName("gone-later").withUntil(second).withUndoRemovals(true));
+
+        assertTrue(hasNote(forgotten, "channels were forgotten before a backup copied"), forgotten::toString);
+        assertFalse(hasNote(forgotten, "gone:new"), forgotten::toString);
+        assertTrue(hasNote(purged, "older value or none (2 in gone:purged)"), purged::toString);
+        assertFalse(hasNote(purged, "were forgotten"), purged::toString);
+    }
+
+    @Test
     void messagesFromBeforeRetentionByKeyWasSwitchedOnAreKept() {
         createNamespace(NamespaceSpec.named("keyed").withShards(1));
         for (String text : List.of("first", "second", "third")) {

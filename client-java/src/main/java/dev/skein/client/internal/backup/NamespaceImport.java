@@ -51,7 +51,7 @@ final class NamespaceImport {
                 if (plan.spec().getChanges()) {
                     source.countRemovedRevisions();
                 }
-                losses.findNeverCopied(shard, late, plan.spec().getChanges());
+                losses.uncopied.find(shard, late, plan.spec().getChanges());
                 source.start(
                         readers, Math.max(1, FileThreads.READERS / plan.shards().size()));
             }

@@ -1,14 +1,9 @@
 package dev.skein.client.internal.backup;
 
-import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.core.text.Durations;
-import dev.skein.proto.client.v1.GapCause;
-import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** The messages that the restore of one namespace cannot keep, or may have to delete again. */
@@ -47,11 +42,11 @@ final class RestoreLosses {
     /** Rooms whose creation a forced recovery lost, and whose name a later room has. */
     final Shortfall roomsCreatedAgain = new Shortfall();
 
+    final UncopiedMessages uncopied = new UncopiedMessages();
+
     final long nowMillis;
 
     private final Shortfall tooOld = new Shortfall();
-    private final Shortfall neverCopied = new Shortfall();
-    private final Shortfall changesNeverCopied = new Shortfall();
     private final long ageMillis;
 
     /** @param ageMillis the retention age of the restored namespace; 0: none */
@@ -66,50 +61,13 @@ final class RestoreLosses {
         }
     }
 
-    /**
-     * Counts the messages that came and went between the two increments around the restored time. The backup has
-     * neither their keys nor their times.
-     *
-     * @param hasChanges whether they may have been edits or deletions of messages that come back
-     */
-    void findNeverCopied(RestorePlan.Shard shard, LateChanges late, boolean hasChanges) {
-        if (shard.settledFiles() == shard.files().size()) {
-            return;
-        }
-        boolean undone = !shard.hasLaterRemovals();
-        Optional<ShardFile> earlier = shard.settled().or(() -> shard.kept().map(KeptMessages::last));
-        // A channel with many gaps has several records.
-        AtomicReference<String> previous = new AtomicReference<>();
-        try (ChannelCursor settled = new ChannelCursor(earlier)) {
-            shard.files().get(shard.settledFiles()).forEachChannel(channel -> {
-                long copied = settled.lastSerial(channel.getChannelBytes());
-                boolean isFirst = !channel.getChannel().equals(previous.getAndSet(channel.getChannel()));
-                long last = late.lastPossibleSerial(channel.getChannel());
-                long missing = undone && isFirst && earlier.isPresent()
-                        ? Math.max(0, Math.min(last, channel.getFirstSerial() - 1) - copied)
-                        : 0;
-                for (HistoryGap gap : channel.getGapsList()) {
-                    if (undone || gap.getCause() == GapCause.GAP_CAUSE_SUPERSEDED) {
-                        missing += Math.max(
-                                0, Math.min(last, gap.getLastSerial()) - Math.max(copied, gap.getFirstSerial() - 1));
-                    }
-                }
-                neverCopied.add(channel.getChannel(), missing);
-                changesNeverCopied.add(channel.getChannel(), undone && hasChanges && copied > 0 ? missing : 0);
-            });
-        }
-    }
-
     List<String> notes() {
         return Stream.of(
                         tooOld.note("retention is about to remove restored messages that are older than "
                                 + Durations.format(Duration.ofMillis(ageMillis))
                                 + "; to keep them, restore with another retention age"),
                         expired.note("the time to live of restored messages has passed since the backup"),
-                        neverCopied.note("messages around the restored time were removed before a backup copied them,"
-                                + " so keys may have an older value or none"),
-                        changesNeverCopied.note("text that was deleted or edited before the restored time may be back,"
-                                + " because these messages may have been such changes"),
+                        uncopied.notes(),
                         withheld.note(
                                 "superseded values of keys stay removed, because a deletion in their channel may have been meant for them; undo removals to get them"),
                         removedRevisions.note("edits stay removed that were deleted or replaced, perhaps after the"

@@ -37,7 +37,7 @@ final class ShardHistory {
             EpochChange change = new EpochChange(before, List.of(full));
             Optional<ShardFile> increment = change.asIncrement();
             if (increment.isPresent()) {
-                noteAssumption(change, note);
+                noteAssumption(change, undoRemovals, note);
                 noteForgotten(undoRemovals ? List.of() : List.of(change), note);
             }
             return increment.orElse(full);
@@ -47,9 +47,12 @@ final class ShardHistory {
         }
     }
 
-    private static void noteAssumption(EpochChange change, Consumer<String> note) {
-        change.maybeRemoved()
-                .note("assumes that a forced recovery kept the messages whose serials were removed after it; the"
+    private static void noteAssumption(EpochChange change, boolean undoRemovals, Consumer<String> note) {
+        Shortfall assumed = change.maybeRemoved();
+        if (undoRemovals) {
+            change.countForgotten(assumed);
+        }
+        assumed.note("assumes that a forced recovery kept the messages whose serials were removed after it; the"
                         + " backup cannot show whether other messages had got those serials")
                 .forEach(note);
     }
@@ -71,11 +74,12 @@ final class ShardHistory {
     }
 
     /** For a history whose full copy is after the restored time, and whose recovery is not. */
-    private static Optional<KeptMessages> kept(List<ShardFile> all, int full, Consumer<String> note) {
+    private static Optional<KeptMessages> kept(
+            List<ShardFile> all, int full, boolean undoRemovals, Consumer<String> note) {
         try {
-            EpochChange change = new EpochChange(all.subList(0, full), List.of(all.get(full)));
+            EpochChange change = changeTo(all, full);
             KeptMessages kept = KeptMessages.of(chain(all, full - 1), change);
-            noteAssumption(change, note);
+            noteAssumption(change, undoRemovals, note);
             return Optional.of(kept);
         } catch (BackupException failed) {
             if (failed.problem() != BackupException.Problem.DAMAGED) {
@@ -92,8 +96,13 @@ final class ShardHistory {
         int last = all.size() - 1;
         Deque<List<ShardFile>> later = new ArrayDeque<>();
         for (int i = last; i > 0; i--) {
-            if (all.get(i).isFull()
-                    && precedesLoss(new EpochChange(all.subList(0, i), List.of(all.get(i))), until, note)) {
+            if (!all.get(i).isFull()) {
+                continue;
+            }
+            EpochChange change = changeTo(all, i);
+            if (change.hasContinuedAt(until)) {
+                noteLosses(change, false, note);
+            } else {
                 later.addFirst(chain(all, last));
                 last = i - 1;
             }
@@ -120,15 +129,20 @@ final class ShardHistory {
                 recoveries,
                 times.get(last),
                 settled < 0 && full > 0 && all.get(full - 1).record().getTimeMs() <= until
-                        ? kept(all, full, note)
+                        ? kept(all, full, false, note)
                         : Optional.empty());
     }
 
-    /** Whether a lossy recovery lies after the restored time. If not, notes its losses. */
-    private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
-        if (!change.hasContinuedAt(until)) {
-            return true;
-        }
+    private static EpochChange changeTo(List<ShardFile> all, int full) {
+        return new EpochChange(all.subList(0, full), List.of(all.get(full)));
+    }
+
+    /**
+     * For a recovery before the restored time.
+     *
+     * @param restoresForgotten whether the removals before its full copy are undone
+     */
+    private static void noteLosses(EpochChange change, boolean restoresForgotten, Consumer<String> note) {
         try {
             long lost = change.lostSerials();
             if (lost > 0) {
@@ -136,7 +150,7 @@ final class ShardHistory {
                         + " backed-up messages in a forced recovery; to get them, restore until "
                         + timeOf(change.before()));
             }
-            noteForgotten(List.of(change), note);
+            noteForgotten(restoresForgotten ? List.of() : List.of(change), note);
             change.revived()
                     .note("got removed messages back in a forced recovery; delete them again, unless that has been"
                             + " done")
@@ -144,7 +158,6 @@ final class ShardHistory {
         } catch (BackupException damaged) {
             note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
         }
-        return false;
     }
 
     private static String beforeRecovery(ShardFile last) {
@@ -158,16 +171,22 @@ final class ShardHistory {
     /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
     static Shard asOf(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
         int settled = lastSettled(all, until);
+        for (int i = settled; i > 0; i--) {
+            if (all.get(i).isFull()) {
+                noteLosses(changeTo(all, i), false, note);
+            }
+        }
         boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
         if (file.isPresent() && !continued && settled + 1 < all.size()) {
-            EpochChange change = new EpochChange(all.subList(0, settled + 1), List.of(all.get(settled + 1)));
-            if (!precedesLoss(change, until, note)) {
+            EpochChange change = changeTo(all, settled + 1);
+            if (change.hasContinuedAt(until)) {
+                noteLosses(change, true, note);
                 note.accept("has no increment between a forced recovery and the restored time, so changes to rooms"
                         + " before the next one are not undone; to get the history before the recovery, restore until "
                         + timeOf(file.get()));
                 return asOf(all.subList(settled + 1, all.size()), times.subList(settled + 1, all.size()), until, note)
-                        .withKept(kept(all, settled + 1, note));
+                        .withKept(kept(all, settled + 1, true, note));
             }
             note.accept(beforeRecovery(file.get()));
         }

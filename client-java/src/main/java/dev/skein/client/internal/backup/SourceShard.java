@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -45,6 +47,12 @@ final class SourceShard implements AutoCloseable {
     /** The removals are older than the messages of this file, if there is one. */
     private final Optional<BackupFile> afterRemovals;
 
+    /** The settled file may not know the serials of runs from this time on. */
+    private final long unsettledMillis;
+
+    /** By channel, the last serial of such a run whose last message is left out. */
+    private final Map<String, Long> leftOut = new HashMap<>();
+
     private @Nullable WithheldMessages withheld;
     private @Nullable RemovedRevisions revisions;
     private @Nullable ShardRuns source;
@@ -57,6 +65,9 @@ final class SourceShard implements AutoCloseable {
         this.expiredMillis = expiredMillis;
         this.listener = listener;
         this.afterRemovals = plan.undoesRemovals() ? Optional.of(plan.last().path()) : Optional.empty();
+        this.unsettledMillis = plan.settledFiles() < plan.files().size()
+                ? plan.settled().map(file -> file.record().getTimeMs()).orElse(0L)
+                : Long.MAX_VALUE;
         this.removals = plan.removalSources().stream().map(RemovalTable::of).toList();
         this.settled = Suppliers.memoize(() -> plan.settled().stream()
                 .map(file -> RemovalTable.of(file::forEachChannel))
@@ -119,8 +130,8 @@ final class SourceShard implements AutoCloseable {
     }
 
     /**
-     * The last file may know serials from after the restored time. Then the settled file gives each channel the
-     * serials that are known to lie before that time, and the last file adds only epochs and removals.
+     * The last file may know serials from after the restored time. Then the settled file and the runs give each channel
+     * the serials that are known to lie before that time, and the last file adds only epochs and removals.
      */
     private ShardSummary readFilesChannels(Consumer<ChannelState> target) {
         ShardFile last = plan.last();
@@ -132,6 +143,13 @@ final class SourceShard implements AutoCloseable {
         }
         boolean withRemovals = plan.removals().equals(Optional.of(last));
         return last.forEachChannel(channel -> {
+            Long assigned = leftOut.remove(channel.getChannel());
+            if (assigned != null) {
+                target.accept(ChannelState.newBuilder()
+                        .setChannel(channel.getChannel())
+                        .setLastSerial(assigned)
+                        .build());
+            }
             ChannelState.Builder cut = channel.toBuilder().clearLastSerial();
             target.accept(
                     (withRemovals ? cut : cut.clearGaps().clearFirstSerial().clearTrimmedTimeMs()).build());
@@ -177,6 +195,9 @@ final class SourceShard implements AutoCloseable {
             }
         }
         RunSlices.slice(run, start, run.getBodiesCount(), runs::add);
+        if (start == run.getBodiesCount() && run.getTimeMs() >= unsettledMillis) {
+            leftOut.merge(run.getChannel(), run.getFirstSerial() + start - 1, Math::max);
+        }
     }
 
     private static long ttlMillis(MessageRun run, int ordinal) throws IOException {
