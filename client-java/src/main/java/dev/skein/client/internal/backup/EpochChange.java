@@ -233,9 +233,14 @@ final class EpochChange {
         return gone;
     }
 
+    /** A recovery sets the log time back to the survivor's. Until the next entry, it does not date the new epoch. */
+    static boolean isRewound(ShardFile before, ShardFile after) {
+        return after.record().getTimeMs() < before.record().getTimeMs();
+    }
+
     /** Whether the later file shows that the shard had moved on from the earlier one at a time. */
     boolean hasContinuedAt(long timeMillis) {
-        if (after.record().getTimeMs() <= timeMillis) {
+        if (!isRewound(before, after) && after.record().getTimeMs() <= timeMillis) {
             return true;
         }
         try (ShardFileReader runs = after.runs()) {

@@ -100,7 +100,9 @@ final class ShardHistory {
                 continue;
             }
             EpochChange change = changeTo(all, i);
-            if (change.hasContinuedAt(until)) {
+            if (EpochChange.isRewound(all.get(i - 1), all.get(i))
+                    ? times.get(i) <= until
+                    : change.hasContinuedAt(until)) {
                 noteLosses(change, false, note);
             } else {
                 later.addFirst(chain(all, last));
@@ -170,7 +172,7 @@ final class ShardHistory {
 
     /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
     static Shard asOf(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
-        int settled = lastSettled(all, until);
+        int settled = lastSettled(beforeRewind(all, times, until), until);
         for (int i = settled; i > 0; i--) {
             if (all.get(i).isFull()) {
                 noteLosses(changeTo(all, i), false, note);
@@ -197,6 +199,16 @@ final class ShardHistory {
                 List.of(),
                 settled < 0 ? 0 : times.get(settled),
                 Optional.empty());
+    }
+
+    /** Omits a copy whose log time was set back, and its successors, if its increment is after the restored time. */
+    private static List<ShardFile> beforeRewind(List<ShardFile> all, List<Long> times, long until) {
+        for (int i = 1; i < all.size(); i++) {
+            if (times.get(i) > until && EpochChange.isRewound(all.get(i - 1), all.get(i))) {
+                return all.subList(0, i);
+            }
+        }
+        return all;
     }
 
     private static int lastSettled(List<ShardFile> files, long until) {

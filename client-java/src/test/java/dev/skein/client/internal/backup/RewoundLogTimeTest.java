@@ -1,0 +1,67 @@
+package dev.skein.client.internal.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.internal.backup.format.BackupFile;
+import dev.skein.client.internal.backup.format.LocalStorage;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.client.internal.backup.format.ShardFileWriter;
+import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.backup.v1.ShardHeader;
+import dev.skein.proto.replication.v1.ExportChunk;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A copy taken directly after a forced recovery has the survivor's log time, which precedes the lost entries. */
+class RewoundLogTimeTest {
+
+    @TempDir
+    Path root;
+
+    @ParameterizedTest
+    @CsvSource({"150, 0", "250, 0", "299, 0", "300, 1", "9999, 1"})
+    void theLaterHistoryBeginsWithItsIncrement(long until, int expected) {
+        List<ShardFile> files = List.of(fullCopy(1, 200), fullCopy(2, 100));
+        List<Long> increments = List.of(210L, 300L);
+
+        assertEquals(
+                files.get(expected),
+                ShardHistory.latest(files, increments, until, _ -> {}).last());
+        assertEquals(
+                files.get(expected),
+                ShardHistory.asOf(files, increments, until, _ -> {}).last());
+    }
+
+    @Test
+    void aLostNamespaceExistsUntilTheIncrementOfTheReturnedOne() {
+        NamespaceVersion returned = version(1, 300, fullCopy(3, 100));
+        LostNamespace lost = new LostNamespace(
+                returned, List.of(version(2, 210, fullCopy(2, 200)), version(1, 110, fullCopy(1, 100))));
+
+        assertTrue(lost.removesFrom(returned, RestoreOptions.defaults().withUntil(Instant.ofEpochMilli(250))));
+        assertFalse(lost.removesFrom(returned, RestoreOptions.defaults().withUntil(Instant.ofEpochMilli(300))));
+    }
+
+    private static NamespaceVersion version(long epoch, long incrementMillis, ShardFile file) {
+        return new NamespaceVersion(
+                1, incrementMillis, NamespaceRecord.newBuilder().setEpoch(epoch).build(), List.of(file));
+    }
+
+    private ShardFile fullCopy(long epoch, long logTimeMillis) {
+        BackupFile path = new LocalStorage(root).file("", "epoch-" + epoch);
+        ExportChunk.Builder end = ExportChunk.newBuilder().setEpoch(epoch).setTimeMs(logTimeMillis);
+        end.getEndBuilder();
+        try (ShardFileWriter writer = ShardFileWriter.create(
+                path, ShardHeader.newBuilder().setEpoch(epoch).build())) {
+            return new ShardFile(path, writer.write(end.build()).orElseThrow());
+        }
+    }
+}
