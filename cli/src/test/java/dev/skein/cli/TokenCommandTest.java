@@ -159,16 +159,13 @@ class TokenCommandTest {
     }
 
     private String config(String tokens) throws IOException {
-        return file(
-                "node.yaml",
-                """
+        return file("node.yaml", """
                 cluster:
                   name: test
                   regions: [us]
                   nodes: [{id: us-a, region: us, zone: a, peer: "127.0.0.1:1", client: "127.0.0.1:2"}]
                 node: {id: us-a, transport: plaintext, dataDirectory: data, access: {tokens: %s}}
-                """
-                        .formatted(tokens));
+                """.formatted(tokens));
     }
 
     private String file(String name, String text) throws IOException {

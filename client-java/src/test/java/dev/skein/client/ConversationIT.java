@@ -103,10 +103,12 @@ class ConversationIT {
     @Test
     void whoAsksAClosedClientIsToldSo() {
         client.close();
-        CompletionException failed = assertThrows(CompletionException.class, () -> client.presence("room")
-                .leave()
-                .orTimeout(10, TimeUnit.SECONDS)
-                .join());
+        CompletionException failed = assertThrows(
+                CompletionException.class,
+                () -> client.presence("room")
+                        .leave()
+                        .orTimeout(10, TimeUnit.SECONDS)
+                        .join());
         assertEquals(
                 Reason.CLIENT_CLOSED,
                 assertInstanceOf(SkeinException.class, failed.getCause()).reason());
@@ -365,8 +367,9 @@ class ConversationIT {
     @Test
     void failsAConditionalPublishWithTheLastSerial() throws Exception {
         client.publish("room", OutgoingMessage.of("m0")).get(10, TimeUnit.SECONDS);
-        SkeinException refusal = assertThrows(SkeinException.class, () -> client.blocking()
-                .publish("room", OutgoingMessage.of("x"), PublishOptions.ifLastSerialIs(5)));
+        SkeinException refusal = assertThrows(
+                SkeinException.class,
+                () -> client.blocking().publish("room", OutgoingMessage.of("x"), PublishOptions.ifLastSerialIs(5)));
         assertEquals(Reason.CONDITION_FAILED, refusal.reason());
         assertEquals("1", refusal.metadata().get("last_serial"));
         assertFalse(refusal.outcomeUnknown());

@@ -52,16 +52,15 @@ class UnexpectedErrorIT {
                     .publishTimeout(Duration.ofHours(1))
                     .requestTimeout(Duration.ofHours(1))
                     .build()) {
-                CompletableFuture<?> future =
-                        switch (call) {
-                            case "refused publish" -> client.publish("missing:room", OutgoingMessage.of("x"));
-                            case "publish" -> client.publish("room", OutgoingMessage.of("x"));
-                            case "history" -> client.history(HistoryQuery.oldestFirst("room"));
-                            case "enter" -> client.presence("room").enter(Payload.of("x"));
-                            default ->
-                                client.subscribe("room", SubscribeOptions.fromLatest(), event -> {})
-                                        .started();
-                        };
+                CompletableFuture<?> future = switch (call) {
+                    case "refused publish" -> client.publish("missing:room", OutgoingMessage.of("x"));
+                    case "publish" -> client.publish("room", OutgoingMessage.of("x"));
+                    case "history" -> client.history(HistoryQuery.oldestFirst("room"));
+                    case "enter" -> client.presence("room").enter(Payload.of("x"));
+                    default ->
+                        client.subscribe("room", SubscribeOptions.fromLatest(), event -> {})
+                                .started();
+                };
                 Throwable failure = future.handle((result, thrown) -> thrown).join();
                 return failure instanceof SkeinException ? failure : failure.getCause();
             }

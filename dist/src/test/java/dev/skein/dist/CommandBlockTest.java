@@ -13,8 +13,7 @@ class CommandBlockTest {
 
     @Test
     void findsShellBlocksWithTheirMarkers() {
-        String page =
-                """
+        String page = """
                 ```java
                 ignored();
                 ```

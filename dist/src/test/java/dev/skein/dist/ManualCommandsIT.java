@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManualCommandsIT {
 
     /** Blocks are separate scripts. These lines carry exported variables and the working directory to the next. */
-    private static final String SESSION =
-            """
+    private static final String SESSION = """
             session="$HOME/session"
             if [ -f "$session" ]; then source "$session"; fi
             set -eo pipefail

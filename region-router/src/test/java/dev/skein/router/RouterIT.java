@@ -46,8 +46,9 @@ class RouterIT {
         for (String name : ports.keySet()) {
             nodes.put(name, new LoopbackNode(name, ports.get(name), List.of(address("us-a"), address("eu-a"))));
         }
-        eventually("all know each other", () -> nodes.values().stream()
-                .allMatch(n -> count(n.router, MemberState.ALIVE) == 4));
+        eventually(
+                "all know each other",
+                () -> nodes.values().stream().allMatch(n -> count(n.router, MemberState.ALIVE) == 4));
     }
 
     @AfterEach
@@ -66,8 +67,10 @@ class RouterIT {
                         .build());
         nodes.get("eu-a").router.factsChanged();
 
-        eventually("all know the leader", () -> nodes.values().stream()
-                .allMatch(n -> n.router.leaderOf("default/3").equals(Optional.of("eu-a"))));
+        eventually(
+                "all know the leader",
+                () -> nodes.values().stream()
+                        .allMatch(n -> n.router.leaderOf("default/3").equals(Optional.of("eu-a"))));
         eventually(
                 "the round trip is known",
                 () -> nodes.get("us-a").router.rttMicros("ap", "eu").isPresent());
@@ -117,9 +120,9 @@ class RouterIT {
         ExchangeRequest foreign =
                 ExchangeRequest.newBuilder().setClusterId("cluster-2").build();
 
-        StatusRuntimeException refused =
-                assertThrows(StatusRuntimeException.class, () -> GossipGrpc.newBlockingStub(clients.to(address("us-a")))
-                        .exchange(foreign));
+        StatusRuntimeException refused = assertThrows(
+                StatusRuntimeException.class,
+                () -> GossipGrpc.newBlockingStub(clients.to(address("us-a"))).exchange(foreign));
 
         assertEquals(
                 Reason.REASON_CLUSTER_MISMATCH, Errors.fromThrowable(refused).getReason());

@@ -224,9 +224,11 @@ public final class SkeinServer implements AutoCloseable {
                     metrics,
                     replication,
                     readiness,
-                    new RolloutChecks(view, () -> access.control()
-                            .map(AccessControl::issuersWithoutKeys)
-                            .orElse(List.of())),
+                    new RolloutChecks(
+                            view,
+                            () -> access.control()
+                                    .map(AccessControl::issuersWithoutKeys)
+                                    .orElse(List.of())),
                     cleanup);
 
             List<ServerServiceDefinition> forPeers = transport.guarded(peerServices());

@@ -91,8 +91,10 @@ public final class SkeinServerMain implements Callable<Integer> {
                 Transports.check(read);
                 ClientAccess.check(read);
                 LayoutWarnings.of(read.cluster()).forEach(warning -> err().println("warning: " + warning));
-                read.node().access().ifPresent(access -> access.warnings()
-                        .forEach(warning -> err().println("warning: " + warning)));
+                read.node()
+                        .access()
+                        .ifPresent(
+                                access -> access.warnings().forEach(warning -> err().println("warning: " + warning)));
                 String identity = read.cluster().nodes().isEmpty()
                         ? ", found through its seeds"
                         : " with hash " + read.cluster().hash();

@@ -32,8 +32,7 @@ final class AccessCluster implements AutoCloseable {
     /** The capabilities of ordinary credentials. The namespace {@code other} is outside them. */
     private static final List<String> GRANTED = List.of("chat:*", "closed:*", "members:*", "hooked:*", "rooms:*");
 
-    private static final String NAMESPACES =
-            """
+    private static final String NAMESPACES = """
             [{name: chat, shards: 1, changes: true, presence: {enabled: true}, edge: {userLimited: true}},
              {name: closed, shards: 1, changes: true, presence: {enabled: true},
               edge: {subscribe: NOBODY, publish: NOBODY, history: NOBODY, presence: NOBODY}},
@@ -42,8 +41,7 @@ final class AccessCluster implements AutoCloseable {
              {name: hooked, shards: 1, changes: true, presence: {enabled: true}},
              {name: rooms, shards: 1, changes: true, presence: {enabled: true}, rooms: {participants: true}},
              {name: other, shards: 1, presence: {enabled: true, joinLeave: all}}]""";
-    private static final String OPTIONS =
-            """
+    private static final String OPTIONS = """
               access:
                 rootKey: %1$s
                 issuers:

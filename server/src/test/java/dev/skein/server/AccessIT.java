@@ -94,14 +94,18 @@ class AccessIT {
     @Test
     void withoutACredentialOnlyHealthAnswers() {
         ManagedChannel nobody = channel(0, "");
-        refused(Reason.REASON_UNAUTHENTICATED, () -> AdminGrpc.newBlockingStub(nobody)
-                .status(StatusRequest.getDefaultInstance()));
-        refused(Reason.REASON_UNAUTHENTICATED, () -> RoutingGrpc.newBlockingStub(nobody)
-                .resolve(ResolveRequest.getDefaultInstance()));
-        refused(Reason.REASON_UNAUTHENTICATED, () -> MessagingGrpc.newBlockingStub(nobody)
-                .publish(PublishRequest.newBuilder()
-                        .setPublish(ScriptedClient.plain(1, "x"))
-                        .build()));
+        refused(
+                Reason.REASON_UNAUTHENTICATED,
+                () -> AdminGrpc.newBlockingStub(nobody).status(StatusRequest.getDefaultInstance()));
+        refused(
+                Reason.REASON_UNAUTHENTICATED,
+                () -> RoutingGrpc.newBlockingStub(nobody).resolve(ResolveRequest.getDefaultInstance()));
+        refused(
+                Reason.REASON_UNAUTHENTICATED,
+                () -> MessagingGrpc.newBlockingStub(nobody)
+                        .publish(PublishRequest.newBuilder()
+                                .setPublish(ScriptedClient.plain(1, "x"))
+                                .build()));
         HealthGrpc.newBlockingStub(nobody).check(HealthCheckRequest.getDefaultInstance());
 
         ScriptedClient session = connect(0, "");
@@ -129,10 +133,15 @@ class AccessIT {
             client.subscribe(1, Start.newBuilder().setSerial(1), 1);
             client.messages(1, 1);
             int at = node;
-            refused(Reason.REASON_PERMISSION_DENIED, () -> MessagingGrpc.newBlockingStub(channel(at, key))
-                    .history(HistoryRequest.newBuilder().setChannel("room").build()));
-            refused(Reason.REASON_PERMISSION_DENIED, () -> AdminGrpc.newBlockingStub(channel(at, key))
-                    .listKeys(ListKeysRequest.getDefaultInstance()));
+            refused(
+                    Reason.REASON_PERMISSION_DENIED,
+                    () -> MessagingGrpc.newBlockingStub(channel(at, key))
+                            .history(HistoryRequest.newBuilder()
+                                    .setChannel("room")
+                                    .build()));
+            refused(
+                    Reason.REASON_PERMISSION_DENIED,
+                    () -> AdminGrpc.newBlockingStub(channel(at, key)).listKeys(ListKeysRequest.getDefaultInstance()));
         }
     }
 
@@ -247,8 +256,9 @@ class AccessIT {
         assertEquals(Reason.REASON_QUOTA_EXCEEDED, refusal.getReason());
         assertTrue(refusal.getRetryAfterMs() > 0);
 
-        StatusRuntimeException unary =
-                refused(Reason.REASON_QUOTA_EXCEEDED, () -> MessagingGrpc.newBlockingStub(channel(0, key))
+        StatusRuntimeException unary = refused(
+                Reason.REASON_QUOTA_EXCEEDED,
+                () -> MessagingGrpc.newBlockingStub(channel(0, key))
                         .publish(PublishRequest.newBuilder()
                                 .setPublish(ScriptedClient.plain(1, "x"))
                                 .build()));
@@ -266,13 +276,17 @@ class AccessIT {
     @Test
     void aKeyThatCouldBeMisreadIsNotMade() {
         for (String trick : List.of("**", "*:*", "room", "default:*/a", "default\uFF1A*")) {
-            refused(Reason.REASON_INVALID_ARGUMENT, () -> admin(0).createKey(CreateKeyRequest.newBuilder()
-                    .setKey(key(trick, Permission.PERMISSION_PUBLISH))
-                    .build()));
+            refused(
+                    Reason.REASON_INVALID_ARGUMENT,
+                    () -> admin(0).createKey(CreateKeyRequest.newBuilder()
+                            .setKey(key(trick, Permission.PERMISSION_PUBLISH))
+                            .build()));
         }
-        refused(Reason.REASON_INVALID_ARGUMENT, () -> admin(0).createKey(CreateKeyRequest.newBuilder()
-                .setKey(key("default:*", Permission.PERMISSION_ADMIN))
-                .build()));
+        refused(
+                Reason.REASON_INVALID_ARGUMENT,
+                () -> admin(0).createKey(CreateKeyRequest.newBuilder()
+                        .setKey(key("default:*", Permission.PERMISSION_ADMIN))
+                        .build()));
     }
 
     private boolean connectsAndEnds(String authorization) {
@@ -294,9 +308,11 @@ class AccessIT {
                 .createKey(CreateKeyRequest.newBuilder().setKey(wanted).build());
         for (int i = 0; i < 3; i++) {
             AdminGrpc.AdminBlockingStub each = admin(i);
-            eventually("every node knows the key", () -> each.listKeys(ListKeysRequest.getDefaultInstance())
-                    .getKeysList()
-                    .contains(created.getKey()));
+            eventually(
+                    "every node knows the key",
+                    () -> each.listKeys(ListKeysRequest.getDefaultInstance())
+                            .getKeysList()
+                            .contains(created.getKey()));
         }
         return "apikey " + created.getKey().getId() + "." + created.getSecret();
     }

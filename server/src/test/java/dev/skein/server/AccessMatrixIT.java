@@ -125,16 +125,15 @@ class AccessMatrixIT {
 
         private boolean meets(String need, Port port, Target target) {
             boolean byRole = target.isRoom() && !isService(port);
-            String required =
-                    switch (need) {
-                        case "subscribe", "publish", "history", "presence", "delete" -> need;
-                        case "pattern", "consume" -> "subscribe";
-                        case "inject" -> "publish";
-                        case "enter", "watch" -> "presence";
-                        case "moderate" -> byRole ? "" : "delete";
-                        case "describe", "unhooked", "manage" -> "";
-                        default -> null;
-                    };
+            String required = switch (need) {
+                case "subscribe", "publish", "history", "presence", "delete" -> need;
+                case "pattern", "consume" -> "subscribe";
+                case "inject" -> "publish";
+                case "enter", "watch" -> "presence";
+                case "moderate" -> byRole ? "" : "delete";
+                case "describe", "unhooked", "manage" -> "";
+                default -> null;
+            };
             if (required == null) {
                 return switch (need) {
                     case "login", "room" -> true;

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class AdvertisedUrlIT {
 
-    private static final String EDGE =
-            """
+    private static final String EDGE = """
               access: {apiKeys: [{key: backend}], guests: {}}
               edge: {listen: '127.0.0.1:0', advertised: '%s'}
             """;

@@ -50,8 +50,7 @@ class CentrifugoMigrationIT {
                         "us",
                         "eu",
                         "ap")
-                .withNodeOptions(
-                        """
+                .withNodeOptions("""
                           edge: {listen: "127.0.0.1:0"}
                           access:
                             tokens:
@@ -62,8 +61,7 @@ class CentrifugoMigrationIT {
                               - {jwksUrl: "%s", jwksTrust: "%s", issuer: idp, audience: app, allow: ["subscribe=*"]}
                             apiKeys: [{key: %s}]
                             guests: {allow: ["subscribe=default:room.public", "history=*"]}
-                        """
-                                .formatted(SECRET, jwks.url(), jwks.trust(), API_KEY))
+                        """.formatted(SECRET, jwks.url(), jwks.trust(), API_KEY))
                 .startAll();
     }
 
@@ -185,9 +183,9 @@ class CentrifugoMigrationIT {
             assertTrue(ServerApiGrpc.newBlockingStub(channel)
                     .info(ApiInfoRequest.getDefaultInstance())
                     .hasResult());
-            StatusRuntimeException refused =
-                    assertThrows(StatusRuntimeException.class, () -> AdminGrpc.newBlockingStub(channel)
-                            .status(StatusRequest.getDefaultInstance()));
+            StatusRuntimeException refused = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> AdminGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance()));
             assertEquals(Status.Code.UNAUTHENTICATED, refused.getStatus().getCode());
         } finally {
             channel.shutdownNow();
@@ -198,8 +196,9 @@ class CentrifugoMigrationIT {
     void aProvidersStockTokenWorksAndItsNextKeyIsPickedUpAfterATemporaryError() {
         Map<String, String> claims =
                 Map.of("sub", "\"ann\"", "iss", "\"idp\"", "aud", "[\"app\"]", "iat", in(0), "exp", in(300));
-        eventually("the first key is known", () -> connect(PROVIDER.token("rs", claims))
-                .has("connect"));
+        eventually(
+                "the first key is known",
+                () -> connect(PROVIDER.token("rs", claims)).has("connect"));
         String next = PROVIDER.token("es", claims);
 
         jwks.serve(Tokens.jwks(List.of(PROVIDER.rsa.toPublicJWK(), PROVIDER.curve.toPublicJWK())));

@@ -134,14 +134,19 @@ class ClusterAdminIT {
                 Reason.REASON_NOT_FOUND,
                 () -> us.drain(DrainRequest.newBuilder().setNode("xx-a").build()));
         assertEquals("node: xx-a (expected: one of ap-a, eu-a, us-a)", badNode.getText());
-        refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> eu.dumpReplica(
-                        DumpReplicaRequest.newBuilder().setNamespace("absent").build())
-                .hasNext());
-        refused(Reason.REASON_INVALID_ARGUMENT, () -> eu.dumpReplica(DumpReplicaRequest.newBuilder()
-                        .setNamespace("default")
-                        .setShard(9)
-                        .build())
-                .hasNext());
+        refused(
+                Reason.REASON_UNKNOWN_NAMESPACE,
+                () -> eu.dumpReplica(DumpReplicaRequest.newBuilder()
+                                .setNamespace("absent")
+                                .build())
+                        .hasNext());
+        refused(
+                Reason.REASON_INVALID_ARGUMENT,
+                () -> eu.dumpReplica(DumpReplicaRequest.newBuilder()
+                                .setNamespace("default")
+                                .setShard(9)
+                                .build())
+                        .hasNext());
     }
 
     @Test

@@ -31,9 +31,11 @@ class CompressionIT {
                 Stream.of(nodes.text("us"), nodes.text("eu"), nodes.text("ap") + "  compression: none\n"));
 
         eventually("us and eu compress", () -> received(servers.get(0)) > 0 && received(servers.get(1)) > 0);
-        eventually("ap has a Raft link", () -> Stream.of("us-a", "eu-a")
-                .map(peer -> servers.get(2).metrics().getGauges().get("link.up{peer=" + peer + "}"))
-                .anyMatch(up -> up != null && up.getValue().equals(1L)));
+        eventually(
+                "ap has a Raft link",
+                () -> Stream.of("us-a", "eu-a")
+                        .map(peer -> servers.get(2).metrics().getGauges().get("link.up{peer=" + peer + "}"))
+                        .anyMatch(up -> up != null && up.getValue().equals(1L)));
         assertEquals(0, received(servers.get(2)));
     }
 

@@ -282,8 +282,10 @@ class ConsumeRpcIT {
                 DeleteGroupRequest.newBuilder().setName("life").build());
         assertEquals(Reason.REASON_NOT_FOUND, worker.endReason());
         refused(Reason.REASON_NOT_FOUND, () -> describe("life"));
-        eventually("its gauges are removed", () -> NODES.stream()
-                .noneMatch(node -> node.metrics().getNames().toString().contains("group=life")));
+        eventually(
+                "its gauges are removed",
+                () -> NODES.stream()
+                        .noneMatch(node -> node.metrics().getNames().toString().contains("group=life")));
     }
 
     @Test
@@ -321,8 +323,12 @@ class ConsumeRpcIT {
         eventually(() -> assertEquals(
                 Reason.REASON_PERMISSION_DENIED,
                 new ScriptedWorker(limited).join("wide", "", 1).endReason()));
-        refused(Reason.REASON_PERMISSION_DENIED, () -> GroupsGrpc.newBlockingStub(limited)
-                .deleteGroup(DeleteGroupRequest.newBuilder().setName("narrow").build()));
+        refused(
+                Reason.REASON_PERMISSION_DENIED,
+                () -> GroupsGrpc.newBlockingStub(limited)
+                        .deleteGroup(DeleteGroupRequest.newBuilder()
+                                .setName("narrow")
+                                .build()));
         ScriptedWorker worker = new ScriptedWorker(limited).join("narrow", "", 1);
         worker.await(ConsumeResponse::hasJoined);
         var unused = admin.revokeKey(
@@ -418,8 +424,9 @@ class ConsumeRpcIT {
                     .setSpec(GroupSpec.newBuilder().setName("g").setChannels("chat:*"))
                     .build();
 
-            eventually(() -> refused(Reason.REASON_FEATURE_LEVEL_TOO_LOW, () -> GroupsGrpc.newBlockingStub(channel)
-                    .createGroup(request)));
+            eventually(() -> refused(
+                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                    () -> GroupsGrpc.newBlockingStub(channel).createGroup(request)));
             assertEquals(
                     Reason.REASON_FEATURE_LEVEL_TOO_LOW,
                     new ScriptedWorker(channel).join("g", "", 1).endReason());

@@ -150,8 +150,7 @@ class DiscoveryIT {
                   transport: plaintext
                   dataDirectory: %s
                   logSegmentBytes: 4MiB
-                """
-                        .formatted(
+                """.formatted(
                                 cluster,
                                 id(node),
                                 node,

@@ -339,9 +339,11 @@ class EdgeApiIT {
                     >= 2);
             assertEquals(0, info.path("unreached").size(), info::toString);
         }
-        eventually("nobody follows it any more", () -> result(2, "channels", "{\"pattern\":\"default:list-?\"}")
-                .path("channels")
-                .isEmpty());
+        eventually(
+                "nobody follows it any more",
+                () -> result(2, "channels", "{\"pattern\":\"default:list-?\"}")
+                        .path("channels")
+                        .isEmpty());
     }
 
     @ParameterizedTest

@@ -190,12 +190,11 @@ class EdgeOptionsIT {
         "whole,     delta,       false, false, false"
     })
     void subscriptions(String namespace, String asked, boolean positioned, boolean recoverable, boolean differences) {
-        String wish =
-                switch (asked) {
-                    case "nothing" -> "";
-                    case "delta" -> ",\"delta\":\"fossil\"";
-                    default -> ",\"" + asked + "\":true";
-                };
+        String wish = switch (asked) {
+            case "nothing" -> "";
+            case "delta" -> ",\"delta\":\"fossil\"";
+            default -> ",\"" + asked + "\":true";
+        };
         try (EdgeClient ann = nodes.client("ann")) {
             JsonNode result = ann.ask("subscribe", "{\"channel\":\"" + namespace + ":flags\"" + wish + "}")
                     .path("subscribe");
@@ -416,10 +415,12 @@ class EdgeOptionsIT {
                 .map(namespace -> namespace.getSpec())
                 .toList();
         nodes.restart();
-        eventually("the same namespaces", () -> nodes.admin(EdgeOptionsIT::namespaces).getNamespacesList().stream()
-                .map(namespace -> namespace.getSpec())
-                .toList()
-                .equals(before));
+        eventually(
+                "the same namespaces",
+                () -> nodes.admin(EdgeOptionsIT::namespaces).getNamespacesList().stream()
+                        .map(namespace -> namespace.getSpec())
+                        .toList()
+                        .equals(before));
         try (EdgeClient ann = nodes.client("ann")) {
             eventually("as before", () -> code(ann.ask("publish", "{\"channel\":\"readers:r\",\"data\":1}")) == 103);
             assertEquals(108, code(ann.ask("history", channel("forgetful:r"))));

@@ -129,14 +129,17 @@ class GatewayBrowsersIT {
             running.remove(storage);
             storage.closeAtOnce();
 
-            eventually("a publish succeeds", () -> api(
-                            second, "publish", "{\"channel\":\"chat:failover\",\"data\":1,\"idempotency_key\":\"k\"}")
-                    .has("offset"));
+            eventually(
+                    "a publish succeeds",
+                    () -> api(second, "publish", "{\"channel\":\"chat:failover\",\"data\":1,\"idempotency_key\":\"k\"}")
+                            .has("offset"));
             assertEquals(1, client.publication().path("offset").asInt());
 
             eventually("the change is committed", () -> turnPresenceOff(running.get(0)));
-            eventually("the gateway knows it", () -> !client.ask("presence_stats", "{\"channel\":\"chat:failover\"}")
-                    .has("presence_stats"));
+            eventually(
+                    "the gateway knows it",
+                    () -> !client.ask("presence_stats", "{\"channel\":\"chat:failover\"}")
+                            .has("presence_stats"));
         }
     }
 

@@ -46,8 +46,7 @@ class GatewayHooksIT {
         backend = new HookServer(GatewayHooksIT::decide);
         nodes = new TestNodes(directory, "[{name: default, shards: 1}, {name: chat, shards: 1}]", "us")
                 .withUniqueNames()
-                .withNodeOptions(
-                        """
+                .withNodeOptions("""
                           access:
                             tokens: {secret: "SECRET", profile: centrifugo, allow: "subscribe,publish=*"}
                             apiKeys: [{key: API_KEY, clientPort: true}]
@@ -66,14 +65,15 @@ class GatewayHooksIT {
                                  channels: ["chat:*", "default:closed"]}
                               - {event: rpc, endpoint: "URL/rpc", timeout: 30s, methods: echo, httpHeaders: [Cookie],
                                  includeConnectionMeta: true}
-                        """
-                                .replace("SECRET", SECRET)
-                                .replace("API_KEY", API_KEY)
-                                .replace("URL", backend.url()))
+                        """.replace("SECRET", SECRET)
+                        .replace("API_KEY", API_KEY)
+                        .replace("URL", backend.url()))
                 .startAll();
         for (String channel : List.of("open", "chat:ready")) {
-            eventually(channel + " has a leader", () -> api("publish", "{'channel':'" + channel + "','data':0}")
-                    .has("result"));
+            eventually(
+                    channel + " has a leader",
+                    () -> api("publish", "{'channel':'" + channel + "','data':0}")
+                            .has("result"));
         }
     }
 
@@ -254,8 +254,10 @@ class GatewayHooksIT {
             List<String> channels = List.of("chat:brief", "chat:lease.kept", "chat:lease.lost");
             for (String channel : channels) {
                 // On a stalled machine, the approval may have expired on arrival.
-                eventually(channel + " is subscribed", () -> ask(ann, "subscribe", "{'channel':'" + channel + "'}")
-                        .has("subscribe"));
+                eventually(
+                        channel + " is subscribed",
+                        () -> ask(ann, "subscribe", "{'channel':'" + channel + "'}")
+                                .has("subscribe"));
             }
 
             List<JsonNode> ended = List.of(ann.push("unsubscribe"), ann.push("unsubscribe"));

@@ -48,8 +48,7 @@ class GatewayIT {
     private static final Tokens ISSUER = new Tokens();
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
     private static final String PAGE = "https://app.example";
-    private static final String UPGRADE =
-            """
+    private static final String UPGRADE = """
             GET /connection/websocket HTTP/1.1\r
             Host: x\r
             Connection: Upgrade\r
@@ -85,8 +84,11 @@ class GatewayIT {
                 .usePlaintext()
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(key))
                 .build();
-        eventually("both namespaces have a leader", () -> List.of("warm", "web:warm").stream()
-                .allMatch(channel -> publish(channel, "{}".getBytes(UTF_8)).has("result")));
+        eventually(
+                "both namespaces have a leader",
+                () -> List.of("warm", "web:warm").stream()
+                        .allMatch(channel ->
+                                publish(channel, "{}".getBytes(UTF_8)).has("result")));
     }
 
     @AfterAll
@@ -316,8 +318,7 @@ class GatewayIT {
 
     @Test
     void oneRequestToApiRunsItsCommandsInOrderWithOneLineEach() {
-        String body =
-                """
+        String body = """
                 \uFEFF{"method":"publish","params":{"channel":"old","data":{"n":1}}}\r
                 \r
                 {"params":{"channel":"old","data":2},"id":7,"method":"PUBLISH"}

@@ -300,11 +300,12 @@ class PatternRpcIT {
     private ManagedChannel channel(int node, String key) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + key);
-        return channels.computeIfAbsent(node + key, name -> NettyChannelBuilder.forTarget(
-                        servers.get(node).clientAddress())
-                .usePlaintext()
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .build());
+        return channels.computeIfAbsent(
+                node + key,
+                name -> NettyChannelBuilder.forTarget(servers.get(node).clientAddress())
+                        .usePlaintext()
+                        .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                        .build());
     }
 
     private final class Stream {

@@ -205,18 +205,20 @@ class PresenceIT {
     /** Tells the shard of a channel, as a node that isn't there tells of its clients. */
     private static void tell(String channel, PresenceChange change) {
         int shard = ChannelHash.shardOf(channel, 2);
-        eventually("the leader takes it", () -> NODES.values().stream().anyMatch(node -> {
-            ManagedChannel connection = channel(node.peerAddress());
-            ChangePresenceResponse response = NodeServiceGrpc.newBlockingStub(connection)
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
-                    .changePresence(ChangePresenceRequest.newBuilder()
-                            .setGroup("chat/" + shard)
-                            .setChange(change)
-                            .build());
-            connection.shutdownNow();
-            return !response.hasError() && response.getRefusedCount() == 0
-                    || response.getError().getReason() == Reason.REASON_SEQUENCE_TOO_OLD;
-        }));
+        eventually(
+                "the leader takes it",
+                () -> NODES.values().stream().anyMatch(node -> {
+                    ManagedChannel connection = channel(node.peerAddress());
+                    ChangePresenceResponse response = NodeServiceGrpc.newBlockingStub(connection)
+                            .withDeadlineAfter(10, TimeUnit.SECONDS)
+                            .changePresence(ChangePresenceRequest.newBuilder()
+                                    .setGroup("chat/" + shard)
+                                    .setChange(change)
+                                    .build());
+                    connection.shutdownNow();
+                    return !response.hasError() && response.getRefusedCount() == 0
+                            || response.getError().getReason() == Reason.REASON_SEQUENCE_TOO_OLD;
+                }));
     }
 
     @Test

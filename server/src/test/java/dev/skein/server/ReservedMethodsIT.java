@@ -149,11 +149,7 @@ class ReservedMethodsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
     publish | []                                                          | not a JSON object
     publish | {'data':1}                                                  | channel: missing
     publish | {'channel':'chat:a'}                                        | data: empty

@@ -220,8 +220,9 @@ class RevocationIT {
     private Channel as(SkeinServer node, String authorization) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
-        ManagedChannel channel =
-                channels.computeIfAbsent(node, first -> NettyChannelBuilder.forTarget("dns:///" + node.clientAddress())
+        ManagedChannel channel = channels.computeIfAbsent(
+                node,
+                first -> NettyChannelBuilder.forTarget("dns:///" + node.clientAddress())
                         .usePlaintext()
                         .build());
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));

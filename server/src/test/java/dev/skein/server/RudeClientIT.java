@@ -97,16 +97,21 @@ class RudeClientIT {
     private static CompletableFuture<Map<String, Set<String>>> endsAt(String address) {
         ExecutorService threads = Executors.newCachedThreadPool();
         Map<String, List<CompletableFuture<String>>> ends = ALL.stream()
-                .collect(toMap(Rudeness::name, each -> IntStream.range(0, OF_EACH)
-                        .mapToObj(any -> CompletableFuture.supplyAsync(() -> end(each.client, address), threads))
-                        .toList()));
+                .collect(toMap(
+                        Rudeness::name,
+                        each -> IntStream.range(0, OF_EACH)
+                                .mapToObj(
+                                        any -> CompletableFuture.supplyAsync(() -> end(each.client, address), threads))
+                                .toList()));
         threads.shutdown();
         return CompletableFuture.allOf(
                         ends.values().stream().flatMap(List::stream).toArray(CompletableFuture[]::new))
                 .thenApply(done -> ends.entrySet().stream()
-                        .collect(toMap(Map.Entry::getKey, each -> each.getValue().stream()
-                                .map(CompletableFuture::join)
-                                .collect(toSet()))));
+                        .collect(toMap(
+                                Map.Entry::getKey,
+                                each -> each.getValue().stream()
+                                        .map(CompletableFuture::join)
+                                        .collect(toSet()))));
     }
 
     private static String end(RudeClient client, String address) {

@@ -66,8 +66,9 @@ final class ScriptedWorker implements StreamObserver<ConsumeResponse> {
     }
 
     ConsumeResponse await(Predicate<ConsumeResponse> wanted) {
-        eventually(() -> "a frame, or the end " + end.getNow(null), () -> frames.stream()
-                .anyMatch(wanted));
+        eventually(
+                () -> "a frame, or the end " + end.getNow(null),
+                () -> frames.stream().anyMatch(wanted));
         return frames.stream().filter(wanted).findFirst().orElseThrow();
     }
 

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SkeinServerMainTest {
 
-    private static final String GOOD =
-            """
+    private static final String GOOD = """
             cluster:
               name: demo
               regions: [us]

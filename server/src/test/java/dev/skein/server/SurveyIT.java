@@ -126,8 +126,10 @@ class SurveyIT {
     }
 
     private static ManagedChannel channel(String address) {
-        return channels.computeIfAbsent(address, unused -> NettyChannelBuilder.forTarget("dns:///" + address)
-                .usePlaintext()
-                .build());
+        return channels.computeIfAbsent(
+                address,
+                unused -> NettyChannelBuilder.forTarget("dns:///" + address)
+                        .usePlaintext()
+                        .build());
     }
 }

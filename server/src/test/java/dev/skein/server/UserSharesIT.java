@@ -185,8 +185,9 @@ class UserSharesIT {
                 .setChannel("chat:room")
                 .addAllMessages(Collections.nCopies(2_000_000, MessageBody.getDefaultInstance()));
 
-        StatusRuntimeException refused =
-                assertThrows(StatusRuntimeException.class, () -> MessagingGrpc.newBlockingStub(asEve())
+        StatusRuntimeException refused = assertThrows(
+                StatusRuntimeException.class,
+                () -> MessagingGrpc.newBlockingStub(asEve())
                         .withCompression("gzip")
                         .publish(request.build()));
 

@@ -316,8 +316,9 @@ class WebhookIT {
                         .count()));
         List<String> rooms = List.of("a", "b", "c", "d", "e", "f", "g", "h");
         rooms.forEach(room -> publish("region." + room, texts(room, 1, 5)));
-        eventually("a request is in progress", () -> !receiver.requests("/hooks/region")
-                .isEmpty());
+        eventually(
+                "a request is in progress",
+                () -> !receiver.requests("/hooks/region").isEmpty());
 
         nodes.remove(0).closeAtOnce();
         lost.countDown();

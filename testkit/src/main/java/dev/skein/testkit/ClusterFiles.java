@@ -87,8 +87,7 @@ final class ClusterFiles {
                   regions: %s
                   nodes: [%s]
                   namespaces: [{name: default, shards: %d}]
-                """
-                .formatted(settings.regions(), members, ClusterSettings.SHARDS);
+                """.formatted(settings.regions(), members, ClusterSettings.SHARDS);
     }
 
     private String nodePart(Node node, ClusterSettings settings) {
@@ -99,8 +98,7 @@ final class ClusterFiles {
                 .toList();
         List<String> allow =
                 settings.webhookAllow().stream().map(ClusterFiles::literal).toList();
-        String part =
-                """
+        String part = """
                 node:
                   id: %s
                   transport: plaintext
@@ -109,8 +107,7 @@ final class ClusterFiles {
                   eventLoopThreads: 1
                   edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*'], hooks: %s}
                   webhooks: {allow: %s}
-                """
-                        .formatted(node.id(), quoted(node.region()), node.gateway(), hooks, allow);
+                """.formatted(node.id(), quoted(node.region()), node.gateway(), hooks, allow);
         return apiKey.isEmpty()
                 ? part
                 : part

@@ -33,9 +33,10 @@ public record AudienceReport(
 
     AudienceReport plus(AudienceReport other) {
         Map<String, Set<RoomState>> both = new HashMap<>(states);
-        other.states.forEach(
-                (room, more) -> both.merge(room, more, (one, two) -> Stream.concat(one.stream(), two.stream())
-                        .collect(Collectors.toSet())));
+        other.states.forEach((room, more) -> both.merge(
+                room,
+                more,
+                (one, two) -> Stream.concat(one.stream(), two.stream()).collect(Collectors.toSet())));
         return new AudienceReport(
                 settled + other.settled,
                 bytes + other.bytes,

@@ -91,8 +91,9 @@ final class Fleet {
     AudienceReport report(boolean withStates) {
         Map<String, Set<RoomState>> states = new HashMap<>();
         for (Viewer viewer : withStates ? viewers : List.<Viewer>of()) {
-            viewer.rooms().forEach(room -> states.computeIfAbsent(room.channel, first -> new HashSet<>())
-                    .add(new RoomState(room.transcript.digest(), room.viewers())));
+            viewer.rooms()
+                    .forEach(room -> states.computeIfAbsent(room.channel, first -> new HashSet<>())
+                            .add(new RoomState(room.transcript.digest(), room.viewers())));
         }
         return new AudienceReport(
                 viewers.stream().filter(Viewer::isSettled).count() - aboutToAct,

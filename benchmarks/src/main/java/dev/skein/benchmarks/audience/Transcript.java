@@ -98,9 +98,13 @@ public final class Transcript {
     }
 
     void summarise(JsonNode summary) {
-        summary.path("removed").forEach(range -> rows.subMap(
-                        range.path("first").asLong(), true, range.path("last").asLong(), true)
-                .clear());
+        summary.path("removed")
+                .forEach(range -> rows.subMap(
+                                range.path("first").asLong(),
+                                true,
+                                range.path("last").asLong(),
+                                true)
+                        .clear());
         for (JsonNode totals : summary.path("totals")) {
             Row row = rows.get(totals.path("offset").asLong());
             if (row != null && summary.path("totals_offset").asLong() > row.counted) {

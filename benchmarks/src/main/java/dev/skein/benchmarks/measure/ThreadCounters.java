@@ -21,8 +21,9 @@ final class ThreadCounters {
 
     ThreadCounters(List<ProcessGauge> processes) {
         for (ProcessGauge process : processes) {
-            process.threads().forEach((id, thread) -> thread.threadUsage()
-                    .ifPresent(usage -> byThreadId.put(id, new Counted(group(thread.name()), usage))));
+            process.threads()
+                    .forEach((id, thread) -> thread.threadUsage()
+                            .ifPresent(usage -> byThreadId.put(id, new Counted(group(thread.name()), usage))));
         }
     }
 

@@ -59,8 +59,7 @@ public final class BroadcastPeers {
         }
         int port = Ports.free(1).get(0);
         Path config = Files.writeString(
-                directory.resolve("nginx.conf"),
-                """
+                directory.resolve("nginx.conf"), """
                 load_module %1$s;
                 daemon off; master_process off; pid nginx.pid; error_log stderr;
                 events { worker_connections %2$d; }
@@ -74,8 +73,7 @@ public final class BroadcastPeers {
                     location /pub { nchan_publisher; nchan_channel_id room; }
                   }
                 }
-                """
-                        .formatted(NCHAN_MODULE, 2 * sockets + 100, port));
+                """.formatted(NCHAN_MODULE, 2 * sockets + 100, port));
         List<String> command =
                 List.of(NGINX.toString(), "-e", "stderr", "-p", directory.toString(), "-c", config.toString());
         ServerProcess server = start("nginx", command, directory);

@@ -49,8 +49,10 @@ public final class BarChart {
         BarChart chart = new BarChart();
         Map<String, List<Row>> panels = new LinkedHashMap<>();
         for (Row row : report.rows()) {
-            panels.merge(title(row), List.of(row), (old, more) -> Stream.concat(old.stream(), more.stream())
-                    .toList());
+            panels.merge(
+                    title(row),
+                    List.of(row),
+                    (old, more) -> Stream.concat(old.stream(), more.stream()).toList());
         }
         panels.forEach(chart::panel);
         return chart.wrapped(report);

@@ -22,8 +22,7 @@ public final class ResultTable {
             new ShapeColumn("rate", Shape::ratePerSecond, 0),
             new ShapeColumn("nodes", Shape::nodes, Shape.USUAL_NODES));
 
-    private static final String COUNTS_LEGEND =
-            """
+    private static final String COUNTS_LEGEND = """
 
             Counts are of all servers together, or of the client (cli).
               switches  context switches, voluntary and involuntary (/proc/PID/task/*/status)

@@ -164,9 +164,11 @@ public final class GatewayPool implements AutoCloseable {
     /** The last serial of each channel, by the name that {@link #written} gives. */
     public Map<String, Long> ends(List<String> channels) {
         try (SkeinClient client = client()) {
-            return written(channels).stream().collect(Collectors.toMap(channel -> channel, channel -> client.blocking()
-                    .describeChannel(channel)
-                    .lastSerial()));
+            return written(channels).stream()
+                    .collect(Collectors.toMap(
+                            channel -> channel,
+                            channel ->
+                                    client.blocking().describeChannel(channel).lastSerial()));
         }
     }
 

@@ -173,14 +173,19 @@ final class Participants implements OwnWorkload {
             lists.openForAnswers();
             pages.openForAnswers();
             for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
-                time(lists, Math.min(first.limit(), shape.channels()), () -> BlockingClient.await(
-                                service.rooms().forUser(USER).list(first))
-                        .rooms()
-                        .size());
-                time(pages, newest.limit(), () -> service.blocking()
-                        .foldedHistory(newest)
-                        .messages()
-                        .size());
+                time(
+                        lists,
+                        Math.min(first.limit(), shape.channels()),
+                        () -> BlockingClient.await(service.rooms().forUser(USER).list(first))
+                                .rooms()
+                                .size());
+                time(
+                        pages,
+                        newest.limit(),
+                        () -> service.blocking()
+                                .foldedHistory(newest)
+                                .messages()
+                                .size());
             }
             Latencies listed = lists.take();
             return RoomOpeners.figures(listed)

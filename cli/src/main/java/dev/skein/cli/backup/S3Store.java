@@ -78,9 +78,9 @@ final class S3Store implements ObjectStore, AutoCloseable {
     @Override
     public Optional<String> version(String key) throws IOException {
         try {
-            return Optional.of(
-                    retries.call(() -> s3.headObject(head -> head.bucket(bucket).key(root + key)))
-                            .eTag());
+            return Optional.of(retries.call(
+                            () -> s3.headObject(head -> head.bucket(bucket).key(root + key)))
+                    .eTag());
         } catch (SdkException failed) {
             tolerate(failed, NOT_FOUND);
             return Optional.empty();
@@ -111,9 +111,11 @@ final class S3Store implements ObjectStore, AutoCloseable {
 
     @Override
     public Stream<String> list(String prefix) {
-        return Stream.iterate(Optional.of(page(prefix, null)), Optional::isPresent, page -> page.filter(
-                                ListObjectsV2Response::isTruncated)
-                        .map(last -> page(prefix, last.nextContinuationToken())))
+        return Stream.iterate(
+                        Optional.of(page(prefix, null)),
+                        Optional::isPresent,
+                        page -> page.filter(ListObjectsV2Response::isTruncated)
+                                .map(last -> page(prefix, last.nextContinuationToken())))
                 .flatMap(page -> page.orElseThrow().contents().stream())
                 .map(object -> object.key().substring(root.length()));
     }

@@ -64,8 +64,8 @@ public final class AuditCommand implements Runnable {
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
             for (boolean first = true; query.isPresent() && left > 0; first = false) {
-                AuditPage page = BlockingClient.await(
-                        client.admin().audit(query.get().withLimit((int) Math.min(left, AuditQuery.LIMIT_MAX))));
+                AuditPage page = BlockingClient.await(client.admin()
+                        .audit(query.get().withLimit((int) Math.min(left, AuditQuery.LIMIT_MAX))));
                 print(output, page.records(), first);
                 left -= page.records().size();
                 warn(output, query.get(), page, left);

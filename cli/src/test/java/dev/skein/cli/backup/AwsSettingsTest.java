@@ -68,16 +68,14 @@ class AwsSettingsTest {
     @Test
     void anSsoProfileGetsAsFarAsItsMissingToken() {
         String session = UUID.randomUUID().toString();
-        String message = failure(
-                """
+        String message = failure("""
                 sso_session = %s
                 sso_account_id = 1
                 sso_role_name = backups
                 [sso-session %s]
                 sso_region = us-east-1
                 sso_start_url = https://127.0.0.1/start
-                """
-                        .formatted(session, session));
+                """.formatted(session, session));
         assertTrue(message.contains("token") && !message.contains("class path"), message);
     }
 

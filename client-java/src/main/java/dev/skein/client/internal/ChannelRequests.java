@@ -48,9 +48,11 @@ final class ChannelRequests {
                 .setEpoch(query.epoch().orElse(0))
                 .setAllowStale(query.allowStale());
         query.fromSerial().ifPresent(request::setFromSerial);
-        return requests.<HistoryResponse>read(timeout, (via, millis, answer) -> MessagingGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .history(request.build(), answer))
+        return requests.<HistoryResponse>read(
+                        timeout,
+                        (via, millis, answer) -> MessagingGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .history(request.build(), answer))
                 .thenApply(response -> page(query, channel, response));
     }
 
@@ -58,9 +60,12 @@ final class ChannelRequests {
         DescribeChannelRequest request = DescribeChannelRequest.newBuilder()
                 .setChannel(Channel.parse(name).full())
                 .build();
-        return requests.<DescribeChannelResponse>send(timeout, true, (via, millis, answer) -> MessagingGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .describeChannel(request, answer))
+        return requests.<DescribeChannelResponse>send(
+                        timeout,
+                        true,
+                        (via, millis, answer) -> MessagingGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .describeChannel(request, answer))
                 .thenApply(response ->
                         new ChannelExtent(response.getEpoch(), response.getFirstSerial(), response.getLastSerial()));
     }
@@ -68,16 +73,21 @@ final class ChannelRequests {
     CompletableFuture<DescribeNamespaceResponse> describeNamespace(String namespace) {
         DescribeNamespaceRequest request =
                 DescribeNamespaceRequest.newBuilder().setNamespace(namespace).build();
-        return requests.sendInternal(timeout, (via, millis, answer) -> MessagingGrpc.newStub(via)
-                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                .describeNamespace(request, answer));
+        return requests.sendInternal(
+                timeout,
+                (via, millis, answer) -> MessagingGrpc.newStub(via)
+                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                        .describeNamespace(request, answer));
     }
 
     /** The request is made on the loop, for each attempt. */
     CompletableFuture<Routes> routes(Supplier<ResolveRequest> request) {
-        return requests.<RouteTable>send(timeout, true, (via, millis, answer) -> RoutingGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .resolve(request.get(), answer))
+        return requests.<RouteTable>send(
+                        timeout,
+                        true,
+                        (via, millis, answer) -> RoutingGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .resolve(request.get(), answer))
                 .thenApply(ChannelRequests::routes);
     }
 

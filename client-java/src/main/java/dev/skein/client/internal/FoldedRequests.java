@@ -31,9 +31,11 @@ record FoldedRequests(Requests requests, Duration timeout) {
                 .setLocal(query.localFrom().isPresent())
                 .setIncludes(query.localFrom().orElse(0))
                 .build();
-        return requests.<FoldedHistoryResponse>read(timeout, (via, millis, answer) -> ChangesGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .foldedHistory(request, answer))
+        return requests.<FoldedHistoryResponse>read(
+                        timeout,
+                        (via, millis, answer) -> ChangesGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .foldedHistory(request, answer))
                 .thenApply(response -> toPage(query, new MessageReader(request.getChannel()), response));
     }
 
@@ -45,9 +47,12 @@ record FoldedRequests(Requests requests, Duration timeout) {
                 .setUser(user)
                 .addAllChannels(channels)
                 .build();
-        return requests.<CountUnreadResponse>send(timeout, true, (via, millis, answer) -> ChangesGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .countUnread(request, answer))
+        return requests.<CountUnreadResponse>send(
+                        timeout,
+                        true,
+                        (via, millis, answer) -> ChangesGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .countUnread(request, answer))
                 .thenApply(response -> response.getCountsList().stream()
                         .map(count -> new Unread(
                                 count.getChannel(),

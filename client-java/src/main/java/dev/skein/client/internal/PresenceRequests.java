@@ -37,9 +37,11 @@ final class PresenceRequests {
                 .setChannel(channel)
                 .setAfter(after)
                 .build();
-        return requests.<ListMembersResponse>read(timeout, (via, millis, answer) -> PresenceGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .listMembers(request, answer))
+        return requests.<ListMembersResponse>read(
+                        timeout,
+                        (via, millis, answer) -> PresenceGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .listMembers(request, answer))
                 .thenCompose(page -> {
                     page.getMembersList().forEach(member -> before.add(member(member)));
                     return page.getMore() && page.getMembersCount() > 0
@@ -54,9 +56,12 @@ final class PresenceRequests {
     CompletableFuture<MemberCounts> counts(String channel) {
         CountMembersRequest request =
                 CountMembersRequest.newBuilder().setChannel(channel).build();
-        return requests.<CountMembersResponse>send(timeout, true, (via, millis, answer) -> PresenceGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .countMembers(request, answer))
+        return requests.<CountMembersResponse>send(
+                        timeout,
+                        true,
+                        (via, millis, answer) -> PresenceGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .countMembers(request, answer))
                 .thenApply(counts -> new MemberCounts(counts.getMembers(), counts.getUsers()));
     }
 

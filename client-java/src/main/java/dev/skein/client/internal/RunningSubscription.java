@@ -63,7 +63,8 @@ final class RunningSubscription implements Subscription {
     private boolean over;
 
     /** Events that came together, or one summary. */
-    private record Batch(List<SubscriptionEvent> events, @Nullable Summary summary) {}
+    private record Batch(
+            List<SubscriptionEvent> events, @Nullable Summary summary) {}
 
     /** What a subscription asks of the loop. */
     record Hooks(LongConsumer request, LongConsumer taken, Runnable close) {}

@@ -32,8 +32,7 @@ final class HttpSurface {
     private static final Pattern JVM_SPECIFIC = Pattern.compile("skein_jvm_(gc|memory_pools)_.*");
 
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final String WEBSOCKET_HEADERS =
-            """
+    private static final String WEBSOCKET_HEADERS = """
             Connection: Upgrade\r
             Upgrade: websocket\r
             Sec-WebSocket-Version: 13\r

@@ -44,8 +44,7 @@ public final class FixtureWriter {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     /** The ports are below the ranges from which tests and the operating system take free ones. */
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             cluster:
               name: fixture
               timing: lan

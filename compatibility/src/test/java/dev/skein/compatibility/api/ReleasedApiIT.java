@@ -52,12 +52,11 @@ class ReleasedApiIT {
     private static void checkReference(Set<String> exported) throws IOException {
         Set<String> documented = new HashSet<>();
         for (Matcher entry = METRIC.matcher(Files.readString(METRICS_PAGE)); entry.find(); ) {
-            List<String> samples =
-                    switch (entry.group(3)) {
-                        case "histogram" -> List.of("_bucket", "_bucket{le}", "_count", "_sum");
-                        case "summary" -> List.of("", "{quantile}", "_count", "_sum");
-                        default -> List.of("");
-                    };
+            List<String> samples = switch (entry.group(3)) {
+                case "histogram" -> List.of("_bucket", "_bucket{le}", "_count", "_sum");
+                case "summary" -> List.of("", "{quantile}", "_count", "_sum");
+                default -> List.of("");
+            };
             for (String suffix : samples) {
                 String sample = entry.group(1) + suffix;
                 documented.add(sample);

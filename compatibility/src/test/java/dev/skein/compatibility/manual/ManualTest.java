@@ -27,8 +27,7 @@ class ManualTest {
     /** A Java block is a class, or statements that may use the variable {@code client}. */
     private static final Pattern CLASS = Pattern.compile("^class ", Pattern.MULTILINE);
 
-    private static final String IMPORTS =
-            """
+    private static final String IMPORTS = """
             import static org.junit.jupiter.api.Assertions.*;
             import dev.skein.client.*;
             import dev.skein.client.admin.*;
@@ -59,9 +58,7 @@ class ManualTest {
 
     @Test
     void aMissingFileOrAnchorIsReported(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("a.md"),
-                """
+        Path file = Files.writeString(directory.resolve("a.md"), """
                 # A shard's `tables`
 
                 [good](a.md#a-shards-tables) [external](https://example.com/b.md) `[code](b.md)`

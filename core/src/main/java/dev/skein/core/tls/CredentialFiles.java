@@ -10,4 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param key the certificate's private key, PKCS #8, not encrypted
  * @param trust certificates of the authorities whose certificates are believed; null: nobody's are asked for
  */
-public record CredentialFiles(Path certificate, Path key, @Nullable Path trust) {}
+public record CredentialFiles(
+        Path certificate, Path key, @Nullable Path trust) {}

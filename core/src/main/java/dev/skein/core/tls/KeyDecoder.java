@@ -49,12 +49,11 @@ final class KeyDecoder {
     /** Decodes one of {@link #PRIVATE_KEYS}. An EC key may take its curve from another block of the file. */
     static PrivateKey privateKey(PemObject block, List<PemObject> file) throws IOException, GeneralSecurityException {
         ASN1Primitive content = ASN1Primitive.fromByteArray(block.getContent());
-        PrivateKeyInfo info =
-                switch (block.getType()) {
-                    case "RSA PRIVATE KEY" -> new PrivateKeyInfo(algorithm(RSA, DERNull.INSTANCE), content);
-                    case "EC PRIVATE KEY" -> new PrivateKeyInfo(algorithm(EC, curve(content, file)), content);
-                    default -> PrivateKeyInfo.getInstance(content);
-                };
+        PrivateKeyInfo info = switch (block.getType()) {
+            case "RSA PRIVATE KEY" -> new PrivateKeyInfo(algorithm(RSA, DERNull.INSTANCE), content);
+            case "EC PRIVATE KEY" -> new PrivateKeyInfo(algorithm(EC, curve(content, file)), content);
+            default -> PrivateKeyInfo.getInstance(content);
+        };
         return factory(info.getPrivateKeyAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
     }
 

@@ -136,12 +136,11 @@ public record PeerIdentity(String cluster, Role role, String region, String name
     }
 
     private static String uri(String cluster, Role role, String region, String name) {
-        String path =
-                switch (role) {
-                    case NODE, ROUTER -> region + "/" + name;
-                    case GATEWAY -> region;
-                    case CLIENT -> name;
-                };
+        String path = switch (role) {
+            case NODE, ROUTER -> region + "/" + name;
+            case GATEWAY -> region;
+            case CLIENT -> name;
+        };
         return SCHEME + cluster + "/" + role.word() + "/" + path;
     }
 }

@@ -79,11 +79,13 @@ class PemFileTest {
         assertMatches(EC, withCurve);
         assertMatches(EC, parameters + withCurve);
         assertMatches(EC, parameters + pem("EC PRIVATE KEY", traditional(EC)));
-        assertRefused("names no curve", () -> file(pem("EC PRIVATE KEY", traditional(EC)))
-                .privateKey());
-        assertRefused("explicit curve parameters", () -> file(sec1(
-                        SECNamedCurves.getByName("secp256r1").toASN1Primitive()))
-                .privateKey());
+        assertRefused(
+                "names no curve",
+                () -> file(pem("EC PRIVATE KEY", traditional(EC))).privateKey());
+        assertRefused(
+                "explicit curve parameters",
+                () -> file(sec1(SECNamedCurves.getByName("secp256r1").toASN1Primitive()))
+                        .privateKey());
     }
 
     @Test
@@ -146,8 +148,9 @@ class PemFileTest {
         String traditional = pem("RSA PRIVATE KEY", new byte[64]).replaceFirst("KEY-----\n", headers);
 
         assertRefused("the private key is encrypted", () -> file(traditional).privateKey());
-        assertRefused("the private key is encrypted", () -> file(pem("ENCRYPTED PRIVATE KEY", new byte[64]))
-                .privateKey());
+        assertRefused(
+                "the private key is encrypted",
+                () -> file(pem("ENCRYPTED PRIVATE KEY", new byte[64])).privateKey());
     }
 
     @Test
@@ -157,14 +160,16 @@ class PemFileTest {
 
         assertRefused("contains only CERTIFICATE", () -> file(certificate).privateKey());
         assertRefused("contains only PRIVATE KEY", () -> file(key).certificates());
-        assertRefused("contains only OPENSSH PRIVATE KEY", () -> file(pem("OPENSSH PRIVATE KEY", new byte[9]))
-                .privateKey());
+        assertRefused(
+                "contains only OPENSSH PRIVATE KEY",
+                () -> file(pem("OPENSSH PRIVATE KEY", new byte[9])).privateKey());
         assertRefused("a binary file", () -> file(RSA.getPrivate().getEncoded()).privateKey());
         assertRefused("no PEM block", () -> file("").certificates());
         assertRefused("incomplete", () -> file(key.substring(0, 200)).privateKey());
-        assertRefused("unsupported algorithm", () -> file(pem(
-                        "PRIVATE KEY", keyPair("X25519").getPrivate().getEncoded()))
-                .privateKey());
+        assertRefused(
+                "unsupported algorithm",
+                () -> file(pem("PRIVATE KEY", keyPair("X25519").getPrivate().getEncoded()))
+                        .privateKey());
         assertRefused("does not match", () -> KeyAndChain.of(file(certificate), file(key)));
         assertRefused("is a directory", () -> PemFile.read("option", directory));
     }
@@ -179,10 +184,12 @@ class PemFileTest {
 
         assertRefused("too large (expected: at most 1MiB)", () -> file(new byte[(1 << 20) + 1]));
         assertRefused("not a DER certificate", () -> file(nested).certificates());
-        assertRefused("a malformed certificate", () -> file(pem("CERTIFICATE", nested))
-                .certificates());
-        assertRefused("a malformed private key", () -> file(pem("PRIVATE KEY", nested))
-                .privateKey());
+        assertRefused(
+                "a malformed certificate",
+                () -> file(pem("CERTIFICATE", nested)).certificates());
+        assertRefused(
+                "a malformed private key",
+                () -> file(pem("PRIVATE KEY", nested)).privateKey());
     }
 
     private void assertMatches(KeyPair pair, String key) throws Exception {

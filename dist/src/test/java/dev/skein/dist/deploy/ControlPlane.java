@@ -51,26 +51,21 @@ final class ControlPlane {
         Files.writeString(home.resolve("api.crt"), server.certificate());
         Files.writeString(home.resolve("api.key"), server.key());
         Files.writeString(home.resolve("tokens"), token + ",admin,admin,system:masters\n");
-        Files.writeString(
-                home.resolve("config"),
-                """
+        Files.writeString(home.resolve("config"), """
         clusters: [{name: test, cluster: {server: "https://%s:%d", certificate-authority: ca.crt}}]
         users: [{name: test, user: {token: "%s"}}]
         contexts: [{name: test, context: {cluster: test, user: test, namespace: %s}}]
         current-context: test
-        """
-                        .formatted(address, PORT, token, Release.NAMESPACE));
+        """.formatted(address, PORT, token, Release.NAMESPACE));
         http = HttpClient.newBuilder()
                 .sslContext(trusting(ca.certified().certificate()))
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .build();
-        start(
-                """
+        start("""
         etcd --data-dir etcd --unsafe-no-fsync --listen-peer-urls http://HOST:2380
         --listen-client-urls http://HOST:2379 --advertise-client-urls http://HOST:2379
         --initial-advertise-peer-urls http://HOST:2380 --initial-cluster default=http://HOST:2380""");
-        Host.Running api = start(
-                """
+        Host.Running api = start("""
         kube-apiserver --etcd-servers http://HOST:2379 --bind-address HOST --advertise-address HOST
         --endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 --authorization-mode RBAC
         --tls-cert-file .kube/api.crt --tls-private-key-file .kube/api.key --token-auth-file .kube/tokens

@@ -133,10 +133,7 @@ class HelmChartSystemTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     mars | {}                                           | region: mars (expected: one of us, eu, ap)
                     us   | storage: {replicas: 2}                       | storage.replicas: 2 (expected: at least 3
                     us   | storage: {replica: 4}                        | replica

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HelmUpgradeSystemTest {
     private static final String RELEASE = "c790b26f";
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
-    private static final String VALUES =
-            """
+    private static final String VALUES = """
         cluster:
           regions: [{name: us, founders: 1}, {name: eu, founders: 1}, {name: ap, founders: 1}]
           namespaces: [{name: default, shards: 4}]

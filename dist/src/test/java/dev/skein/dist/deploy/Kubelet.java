@@ -135,19 +135,17 @@ final class Kubelet implements AutoCloseable {
     private void report(Pod pod, boolean runsOnce) {
         boolean alive = pod.running().process().isAlive();
         String ended = alive || pod.running().exitCode() == 0 ? "Succeeded" : "Failed";
-        String status =
-                """
+        String status = """
         status:
           phase: %s
           podIP: %s
           conditions: [{type: Ready, status: "%s", lastTransitionTime: "NOW"}]
           containerStatuses: [{name: skein, state: {%s: {}}}]
-        """
-                        .formatted(
-                                alive || !runsOnce ? "Running" : ended,
-                                pod.container().address(),
-                                pod.passes("readinessProbe") ? "True" : "False",
-                                alive ? "running" : "waiting");
+        """.formatted(
+                        alive || !runsOnce ? "Running" : ended,
+                        pod.container().address(),
+                        pod.passes("readinessProbe") ? "True" : "False",
+                        alive ? "running" : "waiting");
         if (!status.equals(reported.get(pod.uid()))) {
             api.call(
                     "PATCH",

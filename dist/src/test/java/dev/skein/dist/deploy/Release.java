@@ -19,8 +19,7 @@ record Release(List<JsonNode> resources, String certificateCommands) {
     static final String NAMESPACE = "messaging";
 
     /** Helm renders notes only when it installs. This template, added to a copy of the chart, shows the commands. */
-    private static final String NOTES =
-            """
+    private static final String NOTES = """
             kind: Notes
             metadata: {name: notes}
             commands: {{ include "skein.certificateCommands" . | toJson }}
@@ -79,8 +78,9 @@ record Release(List<JsonNode> resources, String certificateCommands) {
     static boolean selects(JsonNode resource, JsonNode pod) {
         JsonNode selector = resource.at("/spec/selector");
         return (selector.has("matchLabels") ? selector.get("matchLabels") : selector)
-                .properties().stream().allMatch(label -> label.getValue()
-                        .equals(pod.at("/metadata/labels").get(label.getKey())));
+                .properties().stream()
+                        .allMatch(label -> label.getValue()
+                                .equals(pod.at("/metadata/labels").get(label.getKey())));
     }
 
     private static Optional<JsonNode> find(List<JsonNode> resources, String kind, String name) {

@@ -107,12 +107,13 @@ public final class ParticipationHolds {
 
     private ParticipationHolds(Evidence evidence) {
         this.evidence = evidence;
-        evidence.logs().forEach((room, log) -> log.entries().stream()
-                .filter(entry -> entry.effect() != Effect.NONE)
-                .forEach(entry -> {
-                    changes(room, entry.subject()).put(entry.serial(), entry);
-                    lastChanges.put(room, entry.serial());
-                }));
+        evidence.logs()
+                .forEach((room, log) -> log.entries().stream()
+                        .filter(entry -> entry.effect() != Effect.NONE)
+                        .forEach(entry -> {
+                            changes(room, entry.subject()).put(entry.serial(), entry);
+                            lastChanges.put(room, entry.serial());
+                        }));
     }
 
     public static List<Verdict> check(Evidence evidence) {
@@ -144,16 +145,15 @@ public final class ParticipationHolds {
         String user = seen.origin().user();
         RoomLog log = Objects.requireNonNull(evidence.logs().get(seen.room()));
         boolean present = takesPart(seen.room(), user, seen.serial());
-        boolean allowed =
-                switch (seen.way()) {
-                    case WRITE, LIST -> present;
-                    case TYPING -> present || mayHaveReturned(user, seen);
-                    // A user gets their own removal. After a return, they may read what they have missed.
-                    case SUBSCRIPTION, LOCAL_HISTORY, CONFIRMED_HISTORY ->
-                        present
-                                || takesPart(seen.room(), user, seen.serial() - 1)
-                                || (!log.hidesHistory() && mayHaveReturned(user, seen));
-                };
+        boolean allowed = switch (seen.way()) {
+            case WRITE, LIST -> present;
+            case TYPING -> present || mayHaveReturned(user, seen);
+            // A user gets their own removal. After a return, they may read what they have missed.
+            case SUBSCRIPTION, LOCAL_HISTORY, CONFIRMED_HISTORY ->
+                present
+                        || takesPart(seen.room(), user, seen.serial() - 1)
+                        || (!log.hidesHistory() && mayHaveReturned(user, seen));
+        };
         Finding finding = seen.way() == Way.WRITE ? writes : reads;
         finding.looked();
         if (!allowed || seen.serial() > log.entries().size()) {
@@ -219,8 +219,9 @@ public final class ParticipationHolds {
 
     private Stream<Service> services() {
         return evidence.origins().stream()
-                .flatMap(origin -> origin.ways().stream().sorted().flatMap(way -> evidence.logs().keySet().stream()
-                        .map(room -> new Service(origin, way, room))));
+                .flatMap(origin -> origin.ways().stream()
+                        .sorted()
+                        .flatMap(way -> evidence.logs().keySet().stream().map(room -> new Service(origin, way, room))));
     }
 
     /** Once this serial has taken effect. */

@@ -294,8 +294,10 @@ class CheckersTest {
     }
 
     private void assertBroken(long violations, Promise promise) {
-        assertEquals(violations, verdict(promise).violations(), () -> verdict(promise)
-                .toString());
+        assertEquals(
+                violations,
+                verdict(promise).violations(),
+                () -> verdict(promise).toString());
     }
 
     private void assertOnlyBroken(long violations, Promise promise) {

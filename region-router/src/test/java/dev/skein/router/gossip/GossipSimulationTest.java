@@ -39,8 +39,10 @@ class GossipSimulationTest {
         GossipWorld.SimNode leader = world.node("us-a");
         leader.facts = leading("default/7", 9);
 
-        world.runUntil(Duration.ofSeconds(2), () -> world.running().stream()
-                .allMatch(n -> n.core.leaders().leaderOf("default/7").equals(Optional.of("us-a"))));
+        world.runUntil(
+                Duration.ofSeconds(2),
+                () -> world.running().stream()
+                        .allMatch(n -> n.core.leaders().leaderOf("default/7").equals(Optional.of("us-a"))));
     }
 
     @Test
@@ -97,10 +99,12 @@ class GossipSimulationTest {
         GossipWorld world = settled(seed);
         killRegion(world, "us");
 
-        world.runUntil(Duration.ofSeconds(5), () -> world.running().stream()
-                .allMatch(n -> n.healthOf("us") == RegionHealth.REGION_HEALTH_SUSPECT));
-        world.runUntil(Duration.ofSeconds(6), () -> world.running().stream()
-                .allMatch(n -> n.healthOf("us") == RegionHealth.REGION_HEALTH_DEAD));
+        world.runUntil(
+                Duration.ofSeconds(5),
+                () -> world.running().stream().allMatch(n -> n.healthOf("us") == RegionHealth.REGION_HEALTH_SUSPECT));
+        world.runUntil(
+                Duration.ofSeconds(6),
+                () -> world.running().stream().allMatch(n -> n.healthOf("us") == RegionHealth.REGION_HEALTH_DEAD));
 
         assertTrue(world.running().stream().allMatch(n -> n.healthOf("eu") == RegionHealth.REGION_HEALTH_HEALTHY));
         assertTrue(world.running().stream().allMatch(n -> n.healthOf("ap") == RegionHealth.REGION_HEALTH_HEALTHY));
@@ -254,8 +258,11 @@ class GossipSimulationTest {
         world.node("eu-a").killed = true;
         GossipWorld.SimNode moved = world.start("eu-a", "eu", "elsewhere.test:7000", false);
 
-        world.runUntil(Duration.ofSeconds(6), () -> world.running().stream()
-                .allMatch(n -> n.member("eu-a").record().getPeerAddress().equals("elsewhere.test:7000")));
+        world.runUntil(
+                Duration.ofSeconds(6),
+                () -> world.running().stream()
+                        .allMatch(
+                                n -> n.member("eu-a").record().getPeerAddress().equals("elsewhere.test:7000")));
         world.run(SETTLED);
         assertTrue(moved.duplicates.isEmpty());
     }

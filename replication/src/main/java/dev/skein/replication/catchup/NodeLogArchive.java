@@ -90,8 +90,10 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
             return Optional.empty();
         }
         // An entry may be written, and leave memory, between the first two looks.
-        return stored(index).or(() -> unwritten(index)).or(() -> stored(index)).map(payload -> ByteRange.of(payload)
-                .toByteString());
+        return stored(index)
+                .or(() -> unwritten(index))
+                .or(() -> stored(index))
+                .map(payload -> ByteRange.of(payload).toByteString());
     }
 
     @Override

@@ -79,8 +79,8 @@ final class SliceQueue {
         if (top == null) {
             return Optional.empty();
         }
-        indexesPlanned = (long)
-                Math.max(1, Math.min((double) indexesMax, (double) bytes / Math.max(bytesPerIndex, Double.MIN_NORMAL)));
+        indexesPlanned = (long) Math.max(
+                1, Math.min((double) indexesMax, (double) bytes / Math.max(bytesPerIndex, Double.MIN_NORMAL)));
         long bottom = Math.max(top.range().from(), oldest);
         long from = Math.max(bottom, top.range().to() - indexesPlanned + 1);
         if (from > bottom) {

@@ -81,8 +81,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             return;
         }
         JoinResponse.Builder answer = JoinResponse.newBuilder().setNode(self.node());
-        self.fence().get().ifPresent(fence -> answer.addAllFenced(fence.nodes())
-                .setStorageIncarnation(fence.incarnation()));
+        self.fence()
+                .get()
+                .ifPresent(fence -> answer.addAllFenced(fence.nodes()).setStorageIncarnation(fence.incarnation()));
         knownState()
                 .map(KnownMembers::membership)
                 .ifPresentOrElse(answer::setState, () -> answer.setFresh(vouches.getAsBoolean()));

@@ -73,13 +73,12 @@ public final class PlannedCommands {
      * @throws ReplicationException if it is refused
      */
     ControlCommand prepare(ControlCommand command) {
-        ControlCommand planned =
-                switch (command.getCommandCase()) {
-                    case CREATE_NAMESPACE -> create(command);
-                    case ALTER_NAMESPACE -> alter(command);
-                    case MOVE_REPLICAS -> moveReplicas(command);
-                    default -> checkRemoval(command);
-                };
+        ControlCommand planned = switch (command.getCommandCase()) {
+            case CREATE_NAMESPACE -> create(command);
+            case ALTER_NAMESPACE -> alter(command);
+            case MOVE_REPLICAS -> moveReplicas(command);
+            default -> checkRemoval(command);
+        };
         trial(planned).ifPresent(after -> ReplicaBudget.check(state, after));
         return planned;
     }

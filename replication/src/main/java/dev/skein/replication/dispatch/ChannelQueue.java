@@ -214,7 +214,10 @@ final class ChannelQueue {
     }
 
     /** A message that has failed and is not done. It has no slot until this dispatcher has read it. */
-    record Failure(ChannelQueue channel, MessageRetry retry, @Nullable Slot slot) {}
+    record Failure(
+            ChannelQueue channel,
+            MessageRetry retry,
+            @Nullable Slot slot) {}
 
     List<Failure> failures() {
         List<Failure> failures = new ArrayList<>();

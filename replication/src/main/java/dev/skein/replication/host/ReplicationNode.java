@@ -343,11 +343,13 @@ public final class ReplicationNode implements Replication {
     }
 
     private Optional<NodeAddress> address() {
-        return Optional.ofNullable(running).map(RunningNode::record).map(self -> NodeAddress.newBuilder()
-                .setNode(self.getNode())
-                .setStorageId(self.getStorageId())
-                .setPeerAddress(self.getPeerAddress())
-                .build());
+        return Optional.ofNullable(running)
+                .map(RunningNode::record)
+                .map(self -> NodeAddress.newBuilder()
+                        .setNode(self.getNode())
+                        .setStorageId(self.getStorageId())
+                        .setPeerAddress(self.getPeerAddress())
+                        .build());
     }
 
     private boolean isLinked(String node) {

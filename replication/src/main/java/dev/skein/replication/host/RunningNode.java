@@ -257,9 +257,10 @@ final class RunningNode {
                         requireNonNull(store, "store"),
                         "control snapshot",
                         new SnapshotScrub(
-                                GroupNames.CONTROL, controlDirectory(), group::verifySnapshot, () -> group.log()
-                                        .orElseThrow()
-                                        .snapshot()),
+                                GroupNames.CONTROL,
+                                controlDirectory(),
+                                group::verifySnapshot,
+                                () -> group.log().orElseThrow().snapshot()),
                         "snapshots",
                         host::scrubSnapshots));
         FatalStorage fatal = new FatalStorage(storage, config);

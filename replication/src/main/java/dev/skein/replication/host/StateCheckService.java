@@ -79,9 +79,10 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
         GetReplicaResponse.Builder replica = GetReplicaResponse.newBuilder()
                 .setAppliedIndex(shard.report().appliedIndex())
                 .setWhole(shard.isWhole());
-        shard.settled().ifPresent(settled -> replica.addAllMembers(settled.members())
-                .setTerm(settled.term())
-                .setIndex(settled.index()));
+        shard.settled()
+                .ifPresent(settled -> replica.addAllMembers(settled.members())
+                        .setTerm(settled.term())
+                        .setIndex(settled.index()));
         return replica.build();
     }
 

@@ -157,5 +157,8 @@ final class Leveller {
     }
 
     /** A node on a path, with the shard that comes to it from the previous node. */
-    private record Step(PlannedNode node, @Nullable PlannedShard shard, @Nullable Step previous) {}
+    private record Step(
+            PlannedNode node,
+            @Nullable PlannedShard shard,
+            @Nullable Step previous) {}
 }

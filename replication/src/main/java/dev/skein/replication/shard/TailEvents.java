@@ -36,21 +36,20 @@ final class TailEvents implements RemovalListener {
 
     @Override
     public void hidden(ChannelHead head, HistoryGap range, RemovalCause cause) {
-        RemovalEffect effect =
-                switch (cause) {
-                    case DELETED ->
-                        undidChanges.getAsBoolean()
-                                ? RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES
-                                : RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
-                    case REACTION_CLEARED -> RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES;
-                    case SUPERSEDED, LETTER_ENDED -> RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
-                    case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT, COMPACTED ->
-                        RemovalEffect.REMOVAL_EFFECT_IMPLIED;
-                    // Followers know each message's time to live, and a restore ends all tails.
-                    case EXPIRED, RESTORED -> null;
-                    // An earlier marker does no harm, whereas each report would empty the followers' memory.
-                    case REPLACED_BY_MARKER -> null;
-                };
+        RemovalEffect effect = switch (cause) {
+            case DELETED ->
+                undidChanges.getAsBoolean()
+                        ? RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES
+                        : RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
+            case REACTION_CLEARED -> RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES;
+            case SUPERSEDED, LETTER_ENDED -> RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
+            case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT, COMPACTED ->
+                RemovalEffect.REMOVAL_EFFECT_IMPLIED;
+            // Followers know each message's time to live, and a restore ends all tails.
+            case EXPIRED, RESTORED -> null;
+            // An earlier marker does no harm, whereas each report would empty the followers' memory.
+            case REPLACED_BY_MARKER -> null;
+        };
         if (effect != null || cause == RemovalCause.REPLACED_BY_MARKER) {
             gaps.add(new TailGap(ChannelKey.of(head.channel()), range, effect, slices.size()));
         }

@@ -67,9 +67,11 @@ class SliceQueueTest {
     }
 
     private static SliceQueue queue(IndexRange... missing) {
-        return new SliceQueue(List.of(missing), index -> GAPS.stream()
-                .filter(gap -> gap.from() <= index && index <= gap.to())
-                .findFirst());
+        return new SliceQueue(
+                List.of(missing),
+                index -> GAPS.stream()
+                        .filter(gap -> gap.from() <= index && index <= gap.to())
+                        .findFirst());
     }
 
     private static List<IndexRange> drain(SliceQueue queue, long oldest, int entryBytes) {

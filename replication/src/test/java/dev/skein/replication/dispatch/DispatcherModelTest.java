@@ -258,8 +258,9 @@ class DispatcherModelTest {
         }
 
         private Stream<Id> all() {
-            return lastSerials.entrySet().stream().flatMap(last -> LongStream.rangeClosed(1, last.getValue())
-                    .mapToObj(serial -> new Id(last.getKey(), serial)));
+            return lastSerials.entrySet().stream()
+                    .flatMap(last -> LongStream.rangeClosed(1, last.getValue())
+                            .mapToObj(serial -> new Id(last.getKey(), serial)));
         }
 
         private void finish() {

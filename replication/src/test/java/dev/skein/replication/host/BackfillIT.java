@@ -97,9 +97,11 @@ class BackfillIT {
         cluster.awaitEqualReplicas(SHARD);
         for (String node : List.of("us-a", "eu-a")) {
             ShardReplica replica = cluster.node(node).replica(SHARD).orElseThrow();
-            eventually("a snapshot on " + node, () -> replica.snapshot()
-                    .handle((done, busy) -> busy == null)
-                    .join());
+            eventually(
+                    "a snapshot on " + node,
+                    () -> replica.snapshot()
+                            .handle((done, busy) -> busy == null)
+                            .join());
         }
     }
 

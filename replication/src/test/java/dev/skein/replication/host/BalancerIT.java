@@ -67,12 +67,16 @@ class BalancerIT {
                 () -> cluster.node(target).replica(SHARD).isPresent());
         ShardReplica fresh = cluster.node(target).replica(SHARD).orElseThrow();
         assertTrue(fresh.isBehind() || fresh.hasState(), "nobody may follow a replica that has nothing");
-        eventually("the target fetches older messages", () -> cluster.node(target)
-                .replica(SHARD)
-                .filter(replica -> replica.catchUpReport().entriesMissing() > 0)
-                .isPresent());
-        eventually("the move is reported", () -> status().getMovesList().stream()
-                .anyMatch(move -> move.getAgeMs() >= 3_000 && move.getBytesTotal() > 300L * TEXT.length()));
+        eventually(
+                "the target fetches older messages",
+                () -> cluster.node(target)
+                        .replica(SHARD)
+                        .filter(replica -> replica.catchUpReport().entriesMissing() > 0)
+                        .isPresent());
+        eventually(
+                "the move is reported",
+                () -> status().getMovesList().stream()
+                        .anyMatch(move -> move.getAgeMs() >= 3_000 && move.getBytesTotal() > 300L * TEXT.length()));
         assertEquals(Set.of(source, "eu-a", "ap-a"), voters(SHARD));
 
         cluster.stop(target);

@@ -167,11 +167,14 @@ class ErasureIT {
         assertFalse(isGone(OTHERS, "deleted"));
         // The other tests need three voters.
         String leader = cluster.leaderNode(shard);
-        eventually("every replica has caught up", () -> cluster.node(leader).replicas().stream()
-                .allMatch(each -> cluster.node(NODE)
-                        .replica(each.shard())
-                        .filter(mine -> mine.isWhole() && mine.report().voters().size() == ALL.size())
-                        .isPresent()));
+        eventually(
+                "every replica has caught up",
+                () -> cluster.node(leader).replicas().stream()
+                        .allMatch(each -> cluster.node(NODE)
+                                .replica(each.shard())
+                                .filter(mine ->
+                                        mine.isWhole() && mine.report().voters().size() == ALL.size())
+                                .isPresent()));
     }
 
     // The repair tests come first and use a segment of their own. One with dead records may be copied into the active
@@ -234,8 +237,9 @@ class ErasureIT {
         publish(message("kept-1").setKey("key"), message("kept-2").setTtlMs(3_600_000));
         awaitOnDisk("kept-2", ALL);
 
-        withFrequentPasses(ALL, () -> Stream.of("trimmed", "superseded", "expired", "later")
-                .allMatch(text -> isGone(ALL, text)));
+        withFrequentPasses(
+                ALL,
+                () -> Stream.of("trimmed", "superseded", "expired", "later").allMatch(text -> isGone(ALL, text)));
 
         for (String node : ALL) {
             assertFalse(isGone(List.of(node), "kept-1") || isGone(List.of(node), "kept-2"));
@@ -369,10 +373,12 @@ class ErasureIT {
                 .setFirstSerial(serial)
                 .setLastSerial(serial)
                 .build();
-        eventually("deleted", () -> cluster.leader(shard)
-                .remove(removal, Optional.empty())
-                .handle((result, failure) -> failure == null)
-                .join());
+        eventually(
+                "deleted",
+                () -> cluster.leader(shard)
+                        .remove(removal, Optional.empty())
+                        .handle((result, failure) -> failure == null)
+                        .join());
     }
 
     /** What the server does for a caller that waits. */
@@ -456,10 +462,12 @@ class ErasureIT {
     /** The checksums of the channel's payloads; empty while they cannot be read. */
     private Optional<List<Integer>> read(String node) {
         try {
-            return cluster.node(node).replica(shard).map(present -> cluster.dump(node, shard).stream()
-                    .filter(row -> row.channel().equals(channel()))
-                    .map(DumpedMessage::payloadCrc)
-                    .toList());
+            return cluster.node(node)
+                    .replica(shard)
+                    .map(present -> cluster.dump(node, shard).stream()
+                            .filter(row -> row.channel().equals(channel()))
+                            .map(DumpedMessage::payloadCrc)
+                            .toList());
         } catch (ReplicationException notYet) {
             return Optional.empty();
         }

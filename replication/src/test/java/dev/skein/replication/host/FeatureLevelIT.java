@@ -128,8 +128,11 @@ final class FeatureLevelIT {
     private void assertStops(String group, byte[] entry, String expected) throws IOException {
         try (TestCluster cluster = cluster().startAll()) {
             createShard(cluster);
-            eventually("all nodes have applied the newest level", () -> NODES.stream()
-                    .allMatch(node -> FeatureGate.level(cluster.node(node).control()) == NEWEST));
+            eventually(
+                    "all nodes have applied the newest level",
+                    () -> NODES.stream()
+                            .allMatch(
+                                    node -> FeatureGate.level(cluster.node(node).control()) == NEWEST));
             cluster.awaitEqualReplicas(SHARD);
             NODES.forEach(cluster::stop);
             NODES.forEach(node -> append(cluster.directoryOf(node), cluster.id(node), group, entry));

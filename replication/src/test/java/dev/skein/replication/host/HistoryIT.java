@@ -170,8 +170,9 @@ class HistoryIT {
             eventually("both are found", () -> cluster.node(FAR).scrubbed().found() >= 2);
             eventually(
                     "the log index is rebuilt", () -> files(logIndex, "corrupt").isEmpty());
-            eventually("the message index is written again", () -> !files(messageIndex, ".idx")
-                    .isEmpty());
+            eventually(
+                    "the message index is written again",
+                    () -> !files(messageIndex, ".idx").isEmpty());
             cluster.stop(FAR);
             FileTree.delete(cluster.directoryOf(FAR).resolve("store"));
             cluster.start(FAR);

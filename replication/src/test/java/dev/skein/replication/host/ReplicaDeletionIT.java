@@ -136,8 +136,9 @@ class ReplicaDeletionIT {
     private void moveTo(String region) {
         cluster.alterNamespace(
                 AlterNamespaceRequest.newBuilder().setName("chat").setHomeRegion(region));
-        eventually("only the members of the shard have replicas: " + cluster.reports(SHARD), () -> placed(region)
-                .equals(holders()));
+        eventually(
+                "only the members of the shard have replicas: " + cluster.reports(SHARD),
+                () -> placed(region).equals(holders()));
     }
 
     /** Where the shard should be; nowhere until the move is known. */

@@ -83,10 +83,12 @@ class ReplicationNodeIT {
                 serialOf(cluster, i, "message " + i);
             }
 
-            eventually("transferred", () -> cluster.leader(SHARD)
-                    .transferLeadership(cluster.id(cluster.leaderNode(SHARD)))
-                    .handle((done, failure) -> failure == null)
-                    .join());
+            eventually(
+                    "transferred",
+                    () -> cluster.leader(SHARD)
+                            .transferLeadership(cluster.id(cluster.leaderNode(SHARD)))
+                            .handle((done, failure) -> failure == null)
+                            .join());
         }
     }
 
@@ -128,11 +130,13 @@ class ReplicationNodeIT {
             cluster.start("ap-a");
 
             eventually("new incarnation known", () -> cluster.registered("ap-a").getStorageIncarnation() > 1);
-            eventually("votes again", () -> cluster.node("ap-a")
-                    .replica(SHARD)
-                    .map(replica -> replica.report().role())
-                    .filter(role -> role == ReplicaRole.FOLLOWER)
-                    .isPresent());
+            eventually(
+                    "votes again",
+                    () -> cluster.node("ap-a")
+                            .replica(SHARD)
+                            .map(replica -> replica.report().role())
+                            .filter(role -> role == ReplicaRole.FOLLOWER)
+                            .isPresent());
             cluster.awaitEqualReplicas(SHARD);
             eventually("all 60 messages are there", () -> cluster.holds("ap-a", SHARD, 60));
             assertArraysOfSerials(cluster, "ap-a", 60);
@@ -260,11 +264,13 @@ class ReplicationNodeIT {
             cluster.startBehindNarrowWire("ap-a", 250_000);
             eventually("its new storage is registered", () -> registered(cluster, "ap-a", 2));
             cluster.awaitEqualReplicas(SHARD);
-            eventually("votes again", () -> cluster.node("ap-a")
-                    .replica(SHARD)
-                    .map(replica -> replica.report().role())
-                    .filter(role -> role == ReplicaRole.FOLLOWER)
-                    .isPresent());
+            eventually(
+                    "votes again",
+                    () -> cluster.node("ap-a")
+                            .replica(SHARD)
+                            .map(replica -> replica.report().role())
+                            .filter(role -> role == ReplicaRole.FOLLOWER)
+                            .isPresent());
         }
     }
 
@@ -330,8 +336,9 @@ class ReplicationNodeIT {
             cluster.awaitEqualReplicas(SHARD);
 
             cluster.cut("us-a", "eu-a", true);
-            eventually("led from where all are heard", () -> cluster.leaderNode(SHARD)
-                    .equals("ap-a"));
+            eventually(
+                    "led from where all are heard",
+                    () -> cluster.leaderNode(SHARD).equals("ap-a"));
             serialOf(cluster, 2, "meanwhile");
             cluster.awaitEqualReplicas(SHARD);
 
@@ -427,10 +434,18 @@ class ReplicationNodeIT {
             cluster.stop("eu-c");
             cluster.alterNamespace(
                     AlterNamespaceRequest.newBuilder().setName("chat").setHomeRegion("eu"));
-            eventually("all know", () -> Stream.of(old)
-                    .allMatch(node ->
-                            cluster.node(node).control().getNamespaces(0).getPlacements(0).getVotersList().stream()
-                                    .allMatch(voter -> voter.startsWith("eu"))));
+            eventually(
+                    "all know",
+                    () -> Stream.of(old)
+                            .allMatch(node ->
+                                    cluster
+                                            .node(node)
+                                            .control()
+                                            .getNamespaces(0)
+                                            .getPlacements(0)
+                                            .getVotersList()
+                                            .stream()
+                                            .allMatch(voter -> voter.startsWith("eu"))));
             for (String node : old) {
                 cluster.stop(node);
             }

@@ -104,8 +104,10 @@ class RotIT {
             cluster.start(NODE);
 
             eventually("caught up", () -> cluster.holds(NODE, SHARD, MESSAGES));
-            eventually("the repair is counted", () -> voters.stream()
-                    .anyMatch(node -> cluster.node(node).scrubbed().repaired() == 1));
+            eventually(
+                    "the repair is counted",
+                    () -> voters.stream()
+                            .anyMatch(node -> cluster.node(node).scrubbed().repaired() == 1));
             for (String node : voters) {
                 assertEquals(
                         Optional.empty(),
@@ -372,11 +374,14 @@ class RotIT {
             changeDigest(cluster.directoryOf(NODE).resolve("store"));
             cluster.start(NODE);
 
-            eventually("fenced", () -> cluster.node(NODE)
-                    .replica(SHARD)
-                    .flatMap(replica -> replica.report().fenced())
-                    .filter(reason -> reason.contains("shard chat/0: state differs from 2 of 3 replicas at index "))
-                    .isPresent());
+            eventually(
+                    "fenced",
+                    () -> cluster.node(NODE)
+                            .replica(SHARD)
+                            .flatMap(replica -> replica.report().fenced())
+                            .filter(reason ->
+                                    reason.contains("shard chat/0: state differs from 2 of 3 replicas at index "))
+                            .isPresent());
             assertEquals(
                     ReplicaRole.FENCED,
                     cluster.node(NODE).replica(SHARD).orElseThrow().report().role());
@@ -437,8 +442,9 @@ class RotIT {
             cluster.publish(SHARD, section("chat:room", PRODUCER, number, text(number)));
         }
         cluster.awaitEqualReplicas(SHARD);
-        eventually("on every disk", () -> Stream.of("us-a", "eu-a", NODE)
-                .allMatch(node -> cluster.holds(node, SHARD, MESSAGES)));
+        eventually(
+                "on every disk",
+                () -> Stream.of("us-a", "eu-a", NODE).allMatch(node -> cluster.holds(node, SHARD, MESSAGES)));
         return cluster;
     }
 

@@ -148,8 +148,10 @@ class SickDiskIT {
                 for (int sequence = 2; sequence < 2 + LARGE_ENTRIES; sequence++) {
                     cluster.publishing(SHARD, section("chat:room-0", PRODUCER, sequence, large));
                 }
-                eventually("sent to the others", () -> others.stream()
-                        .allMatch(other -> report(cluster, other).lastIndex() >= committed + LARGE_ENTRIES));
+                eventually(
+                        "sent to the others",
+                        () -> others.stream()
+                                .allMatch(other -> report(cluster, other).lastIndex() >= committed + LARGE_ENTRIES));
                 cluster.stop(leader);
             } finally {
                 for (String other : others) {
@@ -314,8 +316,11 @@ class SickDiskIT {
             cluster.disk(broken, "");
             cluster.start(broken);
             assertTrue(cluster.node(broken).quarantined().isEmpty());
-            eventually("back", () -> allShards().stream()
-                    .allMatch(shard -> cluster.node(broken).replica(shard).isPresent()));
+            eventually(
+                    "back",
+                    () -> allShards().stream()
+                            .allMatch(
+                                    shard -> cluster.node(broken).replica(shard).isPresent()));
             allShards().forEach(cluster::awaitEqualReplicas);
             assertEquals(2, cluster.dump(broken, SHARD).size());
         }
@@ -354,10 +359,13 @@ class SickDiskIT {
         cluster.awaitNewestLevel();
         cluster.createNamespace(
                 NamespaceSpec.newBuilder().setName("chat").setShards(SHARDS).build());
-        eventually("every shard has its replicas", () -> allShards().stream().allMatch(shard -> cluster.leader(shard)
-                .report()
-                .voters()
-                .containsAll(List.of(cluster.id("us-a"), cluster.id("eu-a"), cluster.id("ap-a")))));
+        eventually(
+                "every shard has its replicas",
+                () -> allShards().stream()
+                        .allMatch(shard -> cluster.leader(shard)
+                                .report()
+                                .voters()
+                                .containsAll(List.of(cluster.id("us-a"), cluster.id("eu-a"), cluster.id("ap-a")))));
         return cluster;
     }
 

@@ -67,11 +67,14 @@ class SleepingShardIT {
     }
 
     private static void awaitSleep(TestCluster cluster) {
-        eventually("asleep", () -> NODES.stream().allMatch(node -> cluster.metrics(node)
-                .getGauges()
-                .get("shard.replicas_sleeping")
-                .getValue()
-                .equals(1L)));
+        eventually(
+                "asleep",
+                () -> NODES.stream()
+                        .allMatch(node -> cluster.metrics(node)
+                                .getGauges()
+                                .get("shard.replicas_sleeping")
+                                .getValue()
+                                .equals(1L)));
     }
 
     private static void cut(TestCluster cluster, boolean on) {

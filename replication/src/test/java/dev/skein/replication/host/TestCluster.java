@@ -556,10 +556,13 @@ final class TestCluster implements AutoCloseable {
 
     /** The replica that leads the shard. */
     ShardReplica leader(ShardId shard) {
-        eventually(shard + " led", () -> members.values().stream().anyMatch(member -> member.replication()
-                .replica(shard)
-                .map(ShardReplica::isLeader)
-                .orElse(false)));
+        eventually(
+                shard + " led",
+                () -> members.values().stream()
+                        .anyMatch(member -> member.replication()
+                                .replica(shard)
+                                .map(ShardReplica::isLeader)
+                                .orElse(false)));
         return members.values().stream()
                 .flatMap(member -> member.replication().replica(shard).stream())
                 .filter(ShardReplica::isLeader)

@@ -47,8 +47,10 @@ class TopologyIT {
             eventually("the successors vote", () -> voters(cluster, "us-b").equals(Set.copyOf(SUCCESSORS)));
             FOUNDERS.forEach(node -> remove(cluster, node));
             FOUNDERS.forEach(cluster::stop);
-            eventually("no metrics of removed nodes", () -> cluster.metrics("us-b").getNames().stream()
-                    .noneMatch(name -> name.startsWith("link.") && name.contains("ap-a")));
+            eventually(
+                    "no metrics of removed nodes",
+                    () -> cluster.metrics("us-b").getNames().stream()
+                            .noneMatch(name -> name.startsWith("link.") && name.contains("ap-a")));
 
             long before = record(cluster, "us-b", "eu-b").getStorageIncarnation();
             cluster.stop("eu-b");
@@ -95,10 +97,12 @@ class TopologyIT {
             cluster.seeds("eu-a");
             FOUNDERS.forEach(cluster::start);
 
-            eventually("the new addresses are registered", () -> FOUNDERS.stream()
-                    .map(node -> cluster.registered(node).getPeerAddress())
-                    .toList()
-                    .equals(addresses));
+            eventually(
+                    "the new addresses are registered",
+                    () -> FOUNDERS.stream()
+                            .map(node -> cluster.registered(node).getPeerAddress())
+                            .toList()
+                            .equals(addresses));
             addRegion(cluster, "sa");
             eventually("replicated", () -> cluster.node("ap-a").control().getRegionsCount() == 4);
             assertEquals(1, cluster.registered("ap-a").getStorageIncarnation());

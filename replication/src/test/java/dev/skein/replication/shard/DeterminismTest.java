@@ -93,11 +93,13 @@ final class DeterminismTest {
         TestShard one = new TestShard(new InMemoryShardStore(), log);
         replay(one, new Random(1), 10, false);
         TreeMap<Long, ByteString> changed = new TreeMap<>(log);
-        changed.computeIfPresent(300L, (index, entry) -> ShardEntry.newBuilder()
-                .setTimeMs(1)
-                .addSections(TestShard.to(TestShard.ROOM, "other"))
-                .build()
-                .toByteString());
+        changed.computeIfPresent(
+                300L,
+                (index, entry) -> ShardEntry.newBuilder()
+                        .setTimeMs(1)
+                        .addSections(TestShard.to(TestShard.ROOM, "other"))
+                        .build()
+                        .toByteString());
         TestShard other = new TestShard(new InMemoryShardStore(), changed);
         replay(other, new Random(1), 10, false);
         assertNotEquals(one.machine.digest(), other.machine.digest());

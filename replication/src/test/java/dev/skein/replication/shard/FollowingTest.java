@@ -79,8 +79,10 @@ final class FollowingTest {
     @Test
     void tellsWhenAMessageExpires() {
         List<Long> lifetimes = new ArrayList<>();
-        shard.machine.follow(ROOM, listener(batch -> batch.messages()
-                .forEach(each -> lifetimes.add(each.expiresMillis() - each.timeMillis()))));
+        shard.machine.follow(
+                ROOM,
+                listener(batch ->
+                        batch.messages().forEach(each -> lifetimes.add(each.expiresMillis() - each.timeMillis()))));
         shard.publish(TestShard.bodies(TestShard.mortal("a", 100)));
         assertEquals(List.of(100L), lifetimes);
     }

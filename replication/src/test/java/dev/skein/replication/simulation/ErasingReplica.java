@@ -82,8 +82,9 @@ final class ErasingReplica {
             task.write(next, snapshotIndex + 1);
             replaceSnapshot(next, task.point().index());
             log.headMap(task.retained().from()).clear();
-            task.retained().gaps().forEach(gap -> log.subMap(gap.from(), gap.to() + 1)
-                    .clear());
+            task.retained()
+                    .gaps()
+                    .forEach(gap -> log.subMap(gap.from(), gap.to() + 1).clear());
         }
     }
 

@@ -132,5 +132,6 @@ final class SimulatedLog {
      * @param data null when it is Raft's own
      * @param proposal of the leader that appended it; null under a later one
      */
-    record Entry(long term, @Nullable ByteString data, @Nullable Proposal proposal) {}
+    record Entry(
+            long term, @Nullable ByteString data, @Nullable Proposal proposal) {}
 }

@@ -343,8 +343,9 @@ final class SimulatedWorld {
                 && replicas.stream().allMatch(each -> each.appliedIndex() == log.committedIndex())
                 && holders.stream().allMatch(SimulatedHolder::isDone)
                 && moderator.isDone()
-                && replicas.stream().allMatch(each -> each.machine().holders().keySet().stream()
-                        .allMatch(this::isPresent))
+                && replicas.stream()
+                        .allMatch(each ->
+                                each.machine().holders().keySet().stream().allMatch(this::isPresent))
                 && followers.stream().allMatch(this::isAtTheEnd);
     }
 
@@ -434,12 +435,11 @@ final class SimulatedWorld {
         if (seed % 5 == 2) {
             time.afterMillis(random.nextInt(1_000), this::upgrade);
         }
-        int level =
-                switch ((int) (seed % 5)) {
-                    case 0, 2 -> oldest;
-                    case 1 -> FeatureLevel.CONSUMER_GROUPS;
-                    default -> FeatureLevel.SUPPORTED;
-                };
+        int level = switch ((int) (seed % 5)) {
+            case 0, 2 -> oldest;
+            case 1 -> FeatureLevel.CONSUMER_GROUPS;
+            default -> FeatureLevel.SUPPORTED;
+        };
         return policy.setFeatureLevel(level).build();
     }
 

@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
  * @param denial null if the publish is allowed
  */
 public record PublishPermit(
-        SectionView section, String actor, Writer writer, boolean authored, @Nullable Error denial) {
+        SectionView section,
+        String actor,
+        Writer writer,
+        boolean authored,
+        @Nullable Error denial) {
 
     /** Protobuf fields of a user's section: more than the most messages with the most headers have. */
     static final int FIELDS_MAX = 256_000;
@@ -117,8 +121,9 @@ public record PublishPermit(
         String user = caller.user();
         boolean ownIds = caller.rights().hasOwnIds();
         section.getChannelsBuilderList()
-                .forEach(part -> part.getMessagesBuilderList().forEach(message -> message.setUser(user)
-                        .setIdByUser(ownIds && !message.getMessageId().isEmpty())));
+                .forEach(part -> part.getMessagesBuilderList()
+                        .forEach(message -> message.setUser(user)
+                                .setIdByUser(ownIds && !message.getMessageId().isEmpty())));
         return SectionView.of(section);
     }
 

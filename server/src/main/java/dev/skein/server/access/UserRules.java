@@ -43,15 +43,14 @@ public record UserRules(String channel, EdgeOptions options) {
             return denied(permission, "only the users listed in the channel name");
         }
         EdgeClients clients = option(permission);
-        boolean allowed =
-                switch (clients) {
-                    case EDGE_CLIENTS_UNSPECIFIED, EDGE_CLIENTS_ANYONE -> true;
-                    case EDGE_CLIENTS_USERS -> named;
-                    case EDGE_CLIENTS_SUBSCRIBERS -> admitted.getAsBoolean();
-                    case EDGE_CLIENTS_SUBSCRIBED_USERS -> named && admitted.getAsBoolean();
-                    // Includes the values of a later release.
-                    default -> false;
-                };
+        boolean allowed = switch (clients) {
+            case EDGE_CLIENTS_UNSPECIFIED, EDGE_CLIENTS_ANYONE -> true;
+            case EDGE_CLIENTS_USERS -> named;
+            case EDGE_CLIENTS_SUBSCRIBERS -> admitted.getAsBoolean();
+            case EDGE_CLIENTS_SUBSCRIBED_USERS -> named && admitted.getAsBoolean();
+            // Includes the values of a later release.
+            default -> false;
+        };
         return allowed ? null : denied(permission, clients.name().replace("EDGE_CLIENTS_", ""));
     }
 
@@ -100,12 +99,11 @@ public record UserRules(String channel, EdgeOptions options) {
     }
 
     private Error denied(Permission permission, String whom) {
-        String action =
-                switch (permission) {
-                    case PERMISSION_HISTORY -> "read history";
-                    case PERMISSION_PRESENCE -> "see presence";
-                    default -> CapabilityRules.word(permission);
-                };
+        String action = switch (permission) {
+            case PERMISSION_HISTORY -> "read history";
+            case PERMISSION_PRESENCE -> "see presence";
+            default -> CapabilityRules.word(permission);
+        };
         return denied(permission, channel, "one whose namespace lets this client " + action + "; it allows " + whom);
     }
 

@@ -154,9 +154,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void listNamespaces(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> caller) {
-        Reply.now(caller, () -> ListNamespacesResponse.newBuilder()
-                .addAllNamespaces(replication.control().getNamespacesList())
-                .build());
+        Reply.now(
+                caller,
+                () -> ListNamespacesResponse.newBuilder()
+                        .addAllNamespaces(replication.control().getNamespacesList())
+                        .build());
     }
 
     @Override

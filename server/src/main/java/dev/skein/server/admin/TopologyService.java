@@ -75,9 +75,11 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
 
     @Override
     public void cancelNodeRemoval(CancelNodeRemovalRequest request, StreamObserver<CancelNodeRemovalResponse> caller) {
-        Reply.async(caller, () -> control.propose(ControlCommand.newBuilder()
-                        .setSetLeaving(SetLeaving.newBuilder().setNode(new NodeId(request.getNode()).value())))
-                .thenApply(kept -> CancelNodeRemovalResponse.getDefaultInstance()));
+        Reply.async(
+                caller,
+                () -> control.propose(ControlCommand.newBuilder()
+                                .setSetLeaving(SetLeaving.newBuilder().setNode(new NodeId(request.getNode()).value())))
+                        .thenApply(kept -> CancelNodeRemovalResponse.getDefaultInstance()));
     }
 
     /** The leader decides whether the region exists, because this node's state may be behind. */

@@ -252,11 +252,12 @@ public final class ConsumerGroups {
 
     /** Other shards refuse, and so add nothing. */
     private CompletableFuture<List<GroupDescription>> describeLedShards() {
-        return describe(replication.control().getGroupsList(), (shard, groups) -> local.inspect(
-                        ShardInspector.request(shard, groups))
-                .completeOnTimeout(
-                        InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenApply(response -> new Report(shard, groups, self.value(), response)));
+        return describe(
+                replication.control().getGroupsList(),
+                (shard, groups) -> local.inspect(ShardInspector.request(shard, groups))
+                        .completeOnTimeout(
+                                InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenApply(response -> new Report(shard, groups, self.value(), response)));
     }
 
     private static long affected(Report report) {

@@ -34,8 +34,10 @@ final class PendingSettle {
     }
 
     void fail(long id, Reason reason) {
-        failures.computeIfAbsent(reason, key -> SettleFailure.newBuilder()
-                        .setError(Errors.of(reason, reason == Reason.REASON_LEASE_EXPIRED ? EXPIRED : UNKNOWN)))
+        failures.computeIfAbsent(
+                        reason,
+                        key -> SettleFailure.newBuilder()
+                                .setError(Errors.of(reason, reason == Reason.REASON_LEASE_EXPIRED ? EXPIRED : UNKNOWN)))
                 .addIds(id);
     }
 

@@ -44,24 +44,24 @@ final class ConsoleRequests {
             TailStream stream = new TailStream(EndlessResponse.begin(context, request, Answers.EVENTS), tail);
             stream.response.attach(stream);
             // Unlike the response's own callback, this also runs if the connection has closed already.
-            context.channel().closeFuture().addListener(closed -> context.executor()
-                    .execute(tail::close));
+            context.channel()
+                    .closeFuture()
+                    .addListener(closed -> context.executor().execute(tail::close));
             return stream;
         });
         return new CompletableFuture<>();
     }
 
     private static ConsoleReply refused(Error error) {
-        HttpResponseStatus status =
-                switch (Errors.grpcCode(error.getReason())) {
-                    case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
-                    case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
-                    case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
-                    case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
-                    case FAILED_PRECONDITION, ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
-                    case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-                    default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-                };
+        HttpResponseStatus status = switch (Errors.grpcCode(error.getReason())) {
+            case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+            case FAILED_PRECONDITION, ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
+            case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+        };
         return new ConsoleReply(status, text(error));
     }
 

@@ -102,25 +102,30 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
         int limit = request.getLimit() <= 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
         Requester requester = Requester.ofCall();
-        ask(request.getChannel(), out, () -> desk.members(
-                        request.getChannel(), request.getAfter(), limit, pages -> true, requester)
-                .thenApply(pages -> {
-                    MemberPage page = pages.get(0);
-                    ListMembersResponse.Builder response =
-                            ListMembersResponse.newBuilder().setMore(page.more());
-                    page.members().forEach(member -> response.addMembers(written(member)));
-                    return response.build();
-                }));
+        ask(
+                request.getChannel(),
+                out,
+                () -> desk.members(request.getChannel(), request.getAfter(), limit, pages -> true, requester)
+                        .thenApply(pages -> {
+                            MemberPage page = pages.get(0);
+                            ListMembersResponse.Builder response =
+                                    ListMembersResponse.newBuilder().setMore(page.more());
+                            page.members().forEach(member -> response.addMembers(written(member)));
+                            return response.build();
+                        }));
     }
 
     @Override
     public void countMembers(CountMembersRequest request, StreamObserver<CountMembersResponse> out) {
         Requester requester = Requester.ofCall();
-        ask(request.getChannel(), out, () -> desk.counts(request.getChannel(), requester)
-                .thenApply(counts -> CountMembersResponse.newBuilder()
-                        .setMembers(counts.members())
-                        .setUsers(counts.users())
-                        .build()));
+        ask(
+                request.getChannel(),
+                out,
+                () -> desk.counts(request.getChannel(), requester)
+                        .thenApply(counts -> CountMembersResponse.newBuilder()
+                                .setMembers(counts.members())
+                                .setUsers(counts.users())
+                                .build()));
     }
 
     private <T extends MessageLite> void ask(

@@ -95,10 +95,11 @@ public final class RoomCalls implements BindableService {
                 new PartialRead<>(List.of()),
                 true,
                 caller -> new ChangeRights(caller).mayList(request.getNamespace(), request.getUser()),
-                () -> ofCall.list(named).thenApply(page -> page.toBuilder()
-                        .clearRooms()
-                        .addAllRooms(RoomReads.visibleTo(client, page.getRoomsList()))
-                        .build()));
+                () -> ofCall.list(named)
+                        .thenApply(page -> page.toBuilder()
+                                .clearRooms()
+                                .addAllRooms(RoomReads.visibleTo(client, page.getRoomsList()))
+                                .build()));
     }
 
     private void watch(WatchRoomsRequest request, StreamObserver<FrameBytes> out) {

@@ -79,7 +79,12 @@ final class Sessions {
     }
 
     /** An admitted stream; the caller is null if access isn't controlled. */
-    record Admission(int number, Parts parts, Loop loop, StreamTransport transport, @Nullable Caller caller) {}
+    record Admission(
+            int number,
+            Parts parts,
+            Loop loop,
+            StreamTransport transport,
+            @Nullable Caller caller) {}
 
     /** What every session needs. */
     record Parts(

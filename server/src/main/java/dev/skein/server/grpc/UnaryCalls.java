@@ -182,14 +182,17 @@ final class UnaryCalls {
 
     void describeChannel(DescribeChannelRequest request, StreamObserver<DescribeChannelResponse> out) {
         ChannelReads ofCall = reads.onBehalfOf(Requester.ofCall());
-        readChannel(request.getChannel(), out, (channel, shard) -> ofCall.head(shard, channel.full(), true)
-                .thenApply(extent -> DescribeChannelResponse.newBuilder()
-                        .setChannel(channel.full())
-                        .setEpoch(extent.epoch())
-                        .setFirstSerial(extent.firstSerial())
-                        .setLastSerial(extent.lastSerial())
-                        .setShard(shard.number())
-                        .build()));
+        readChannel(
+                request.getChannel(),
+                out,
+                (channel, shard) -> ofCall.head(shard, channel.full(), true)
+                        .thenApply(extent -> DescribeChannelResponse.newBuilder()
+                                .setChannel(channel.full())
+                                .setEpoch(extent.epoch())
+                                .setFirstSerial(extent.firstSerial())
+                                .setLastSerial(extent.lastSerial())
+                                .setShard(shard.number())
+                                .build()));
     }
 
     private static void respond(PublishOutcome outcome, StreamObserver<PublishResponse> out) {

@@ -56,9 +56,13 @@ public final class ControlPlane {
                 .setTimeMs(time.wallMillis())
                 .build();
         var request = ProposeControlRequest.newBuilder().setCommand(complete).build();
-        PeerCall<Long> call = PeerCall.write(PATIENCE, leader -> leader.call(
-                                NodeServiceGrpc.getProposeControlMethod(), request, ProposeControlResponse::getError)
-                        .thenApply(ProposeControlResponse::getVersion))
+        PeerCall<Long> call = PeerCall.write(
+                        PATIENCE,
+                        leader -> leader.call(
+                                        NodeServiceGrpc.getProposeControlMethod(),
+                                        request,
+                                        ProposeControlResponse::getError)
+                                .thenApply(ProposeControlResponse::getVersion))
                 .locally(() -> replication.proposeControl(complete))
                 .attemptTimeout(ATTEMPT_TIMEOUT)
                 .whenRefusedAfterUnknown(error -> showsEffect(complete, error)

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param lifetime cancelled when nobody waits for the result any more
  * @param participant see {@link dev.skein.server.access.ChannelRights#participant}; null: the read is not checked
  */
-public record Requester(long share, Context lifetime, @Nullable String participant) {
+public record Requester(
+        long share, Context lifetime, @Nullable String participant) {
 
     /** For a read that was checked elsewhere, or is the node's own. */
     public Requester(long share, Context lifetime) {

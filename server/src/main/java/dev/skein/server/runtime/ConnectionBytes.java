@@ -33,7 +33,8 @@ public final class ConnectionBytes implements ServerInterceptor {
 
     private static final Context.Key<LongSupplier> OF_CALL = Context.keyWithDefault("connection bytes", () -> 0);
 
-    private record Addresses(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+    private record Addresses(
+            @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     private final Map<Addresses, Counter> open = new ConcurrentHashMap<>();
 

@@ -277,15 +277,13 @@ class IssuersTest {
     }
 
     private AccessControl start(String access) throws AccessFileException {
-        String yaml =
-                """
+        String yaml = """
                 cluster:
                   name: test
                   regions: [us]
                   nodes: [{id: us-a, region: us, zone: a, peer: "127.0.0.1:1", client: "127.0.0.1:2"}]
                 node: {id: us-a, transport: plaintext, dataDirectory: data, access: {%s}}
-                """
-                        .formatted(access);
+                """.formatted(access);
         metrics = new MetricRegistry();
         AccessControl control = new AccessControl(
                 SkeinConfig.parse(yaml, "test.yaml").node().access().orElseThrow(), time, metrics);

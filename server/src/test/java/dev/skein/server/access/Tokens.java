@@ -147,12 +147,11 @@ public final class Tokens {
             signature.update(input);
             return Base64URL.encode(signature.sign());
         }
-        JWSSigner signer =
-                switch (kid) {
-                    case "hs" -> new MACSigner(secret);
-                    case "rs" -> new RSASSASigner(rsa);
-                    default -> new ECDSASigner(curve);
-                };
+        JWSSigner signer = switch (kid) {
+            case "hs" -> new MACSigner(secret);
+            case "rs" -> new RSASSASigner(rsa);
+            default -> new ECDSASigner(curve);
+        };
         JWSAlgorithm algorithm =
                 kid.equals("hs") ? JWSAlgorithm.HS256 : kid.equals("rs") ? JWSAlgorithm.RS256 : JWSAlgorithm.ES256;
         return signer.sign(new JWSHeader(algorithm), input);

@@ -56,8 +56,7 @@ class AccessConfigTest {
 
     @Test
     void printsEverySettingAndNoSecret() {
-        SkeinConfig config = read(
-                """
+        SkeinConfig config = read("""
                   access:
                     tokens: {secret: 0123, profile: Centrifugo, allow: "subscribe, History=chat:$*", accepts: connection}
                     issuers:

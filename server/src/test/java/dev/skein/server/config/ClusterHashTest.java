@@ -79,9 +79,7 @@ class ClusterHashTest {
     void theCanonicalFormStaysAsItIs() {
         String canonical = SkeinConfig.parse(ConfigText.GOOD, "a").cluster().canonical();
 
-        assertTrue(
-                canonical.startsWith(
-                        """
+        assertTrue(canonical.startsWith("""
                 skein cluster 1
                 name demo
                 region us

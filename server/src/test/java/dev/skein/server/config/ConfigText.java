@@ -3,8 +3,7 @@ package dev.skein.server.config;
 /** A good configuration to make bad ones from. */
 final class ConfigText {
 
-    static final String GOOD =
-            """
+    static final String GOOD = """
             cluster:
               name: demo
               regions: [us, eu, ap]
@@ -29,8 +28,7 @@ final class ConfigText {
             """;
 
     /** Sets every key, apart from those that exclude each other. */
-    static final String RICH =
-            """
+    static final String RICH = """
             cluster:
               name: rich
               seeds: ["seeds.example:7101"]

@@ -8,8 +8,7 @@ import dev.skein.proto.admin.v1.PayloadFormat;
 import org.junit.jupiter.api.Test;
 
 class PayloadConfigTest {
-    private static final String FILE =
-            """
+    private static final String FILE = """
             cluster:
               name: test
               regions: [us]

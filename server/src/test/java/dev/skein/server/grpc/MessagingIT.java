@@ -200,7 +200,9 @@ class MessagingIT {
                 ScriptedClient client = cluster.connect(gateway);
                 String other = "default:hall" + gateway;
                 client.publish(ScriptedClient.plain(
-                        1, "a", section -> section.setProducer(ByteString.copyFromUtf8("producer-number" + gateway))
+                        1,
+                        "a",
+                        section -> section.setProducer(ByteString.copyFromUtf8("producer-number" + gateway))
                                 .setFirstSequence(1)
                                 .addChannels(ScriptedClient.channel(other, "b", "c"))
                                 .addChannels(ScriptedClient.channel("room", "d"))));
@@ -226,8 +228,10 @@ class MessagingIT {
             ScriptedClient client = cluster.connect(1);
             client.publish(ScriptedClient.plain(
                     1, "x", section -> section.addChannels(ScriptedClient.channel("nowhere:room", "y"))));
-            client.publish(ScriptedClient.plain(2, "x", section -> section.setAtomic(true)
-                    .addChannels(ScriptedClient.channel("default:hall", "y"))));
+            client.publish(ScriptedClient.plain(
+                    2,
+                    "x",
+                    section -> section.setAtomic(true).addChannels(ScriptedClient.channel("default:hall", "y"))));
             client.publish(ScriptedClient.plain(3, "fine"));
             assertEquals(
                     Reason.REASON_UNKNOWN_NAMESPACE,
@@ -787,13 +791,18 @@ class MessagingIT {
     }
 
     private static void publishExpired(ScriptedClient client, long request) {
-        client.publish(ScriptedClient.plain(request, "gone", section -> section.getChannelsBuilder(0)
-                .setMessages(0, MessageBody.newBuilder().setTtlMs(1))));
+        client.publish(ScriptedClient.plain(
+                request,
+                "gone",
+                section -> section.getChannelsBuilder(0)
+                        .setMessages(0, MessageBody.newBuilder().setTtlMs(1))));
     }
 
     private static void publishOne(ScriptedClient client, long request, ByteString producer, long sequence) {
-        client.publish(ScriptedClient.plain(request, "m" + sequence, section -> section.setProducer(producer)
-                .setFirstSequence(sequence)));
+        client.publish(ScriptedClient.plain(
+                request,
+                "m" + sequence,
+                section -> section.setProducer(producer).setFirstSequence(sequence)));
     }
 
     private static long publishedBy(ScriptedClient client) {

@@ -125,7 +125,8 @@ class UnaryCallsIT {
         assertEquals("default:room", channel.getChannel());
         assertEquals(3, channel.getLastSerial());
         assertReason(
-                Reason.REASON_UNKNOWN_NAMESPACE, () -> stub(1).describeNamespace(DescribeNamespaceRequest.newBuilder()
+                Reason.REASON_UNKNOWN_NAMESPACE,
+                () -> stub(1).describeNamespace(DescribeNamespaceRequest.newBuilder()
                         .setNamespace("nowhere")
                         .build()));
     }

@@ -80,8 +80,7 @@ class PeerDirectoryTest {
     }
 
     private static PeerDirectory directory() {
-        String text =
-                """
+        String text = """
                 cluster:
                   name: demo
                   regions: [us]

@@ -91,8 +91,7 @@ public final class TestNodes {
                   id: %s
                   dataDirectory: %s
                   logSegmentBytes: 4MiB
-                """
-                        .formatted(
+                """.formatted(
                                 CLUSTER,
                                 regions,
                                 places.stream().map(this::entry).collect(Collectors.joining("\n")),
@@ -129,8 +128,7 @@ public final class TestNodes {
 
     /** A gateway-only node that joins through the seed. It is plaintext unless the options have {@code tls}. */
     public static SkeinConfig gateway(String id, String region, String seed, String options) {
-        String text =
-                """
+        String text = """
                 cluster: {name: %s, seeds: ["%s"]}
                 node:
                   id: %s
@@ -138,8 +136,7 @@ public final class TestNodes {
                   region: %s
                   peer: "127.0.0.1:%d"
                   client: "127.0.0.1:%d"
-                """
-                        .formatted(CLUSTER, seed, id, region, FreePorts.take(), FreePorts.take());
+                """.formatted(CLUSTER, seed, id, region, FreePorts.take(), FreePorts.take());
         boolean encrypted = options.lines().anyMatch(line -> line.startsWith("  tls:"));
         return SkeinConfig.parse(text + (encrypted ? "" : "  transport: plaintext\n") + options, "gateway.yaml");
     }
@@ -160,16 +157,13 @@ public final class TestNodes {
     }
 
     private String transport(String id) {
-        return !tls
-                ? "  transport: plaintext\n"
-                : """
+        return !tls ? "  transport: plaintext\n" : """
                   tls:
                     certificate: "%1$s/%2$s.pem"
                     key: "%1$s/%2$s-key.pem"
                     trust: "%1$s/ca.pem"
                     reload: 100ms
-                """
-                        .formatted(directory, id);
+                """.formatted(directory, id);
     }
 
     private static String place(String founder) {

@@ -25,7 +25,8 @@ record RoomSteps(Nodes nodes, Model model, MessageSteps messages) {
     private static final Set<Reason> OF_ROOMS =
             Set.of(Reason.NOT_PARTICIPANT, Reason.MUTED, Reason.PERMISSION_DENIED, Reason.ROOM_CONFLICT);
 
-    private record Result(@Nullable Receipt receipt, @Nullable SkeinException refusal) {}
+    private record Result(
+            @Nullable Receipt receipt, @Nullable SkeinException refusal) {}
 
     void change(Operation.ChangeRoom step) {
         String channel = step.channel();

@@ -197,14 +197,12 @@ class AdminActionsIT {
                 .mapToObj(i -> "{id: %1$s, region: %1$s, zone: a, peer: '127.0.0.1:%2$d', client: '127.0.0.1:%3$d'}"
                         .formatted(NODES.get(i), ports.get(2 * i), ports.get(2 * i + 1)))
                 .toList();
-        String text =
-                """
+        String text = """
                 cluster:
                   {name: test, timing: lan, regions: %s, nodes: %s,
                    namespaces: [{name: default, shards: 1, retention: {latestPerKey: true}}]}
                 node: {id: %s, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: '%s', access: {rootKey: '%s'}}
-                """
-                        .formatted(NODES, founders, node, directory.resolve(node), directory.resolve("root"));
+                """.formatted(NODES, founders, node, directory.resolve(node), directory.resolve("root"));
         return SkeinConfig.parse(text, "test.yaml");
     }
 }

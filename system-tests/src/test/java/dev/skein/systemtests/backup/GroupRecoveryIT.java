@@ -295,10 +295,11 @@ class GroupRecoveryIT {
         publish("wide:first", "done");
         drain("wide");
         int channels = RestoreLimits.PENDING_CHANNELS_MAX + 10;
-        Lists.partition(IntStream.range(0, channels).boxed().toList(), 4_096).forEach(some -> some.stream()
-                .map(i -> client.publish("wide:" + i, OutgoingMessage.of("" + i)))
-                .toList()
-                .forEach(CompletableFuture::join));
+        Lists.partition(IntStream.range(0, channels).boxed().toList(), 4_096)
+                .forEach(some -> some.stream()
+                        .map(i -> client.publish("wide:" + i, OutgoingMessage.of("" + i)))
+                        .toList()
+                        .forEach(CompletableFuture::join));
         backUp("wide");
         deleteNamespace("wide");
 

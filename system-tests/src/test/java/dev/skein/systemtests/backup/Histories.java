@@ -28,15 +28,18 @@ final class Histories {
 
     /** Everything that a restore keeps, by serial. */
     static Map<Long, String> exact(SkeinClient client, String channel) {
-        return read(client, channel, message -> List.of(
-                        message.time(),
-                        message.messageId(),
-                        message.producer(),
-                        message.producerSequence(),
-                        message.headers(),
-                        Arrays.hashCode(message.payload().toByteArray()),
-                        message.key())
-                .toString());
+        return read(
+                client,
+                channel,
+                message -> List.of(
+                                message.time(),
+                                message.messageId(),
+                                message.producer(),
+                                message.producerSequence(),
+                                message.headers(),
+                                Arrays.hashCode(message.payload().toByteArray()),
+                                message.key())
+                        .toString());
     }
 
     /** For each serial, the text or the cause of its gap. */

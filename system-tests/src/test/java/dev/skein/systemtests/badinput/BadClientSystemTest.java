@@ -358,9 +358,9 @@ class BadClientSystemTest {
     }
 
     private static SkeinException failure(CompletableFuture<?> request) {
-        CompletionException failed =
-                assertThrows(CompletionException.class, () -> request.orTimeout(30, TimeUnit.SECONDS)
-                        .join());
+        CompletionException failed = assertThrows(
+                CompletionException.class,
+                () -> request.orTimeout(30, TimeUnit.SECONDS).join());
         return (SkeinException) failed.getCause();
     }
 

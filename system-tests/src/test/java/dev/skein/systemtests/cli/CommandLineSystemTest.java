@@ -35,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CommandLineSystemTest {
 
-    private static final String FUNCTIONS =
-            """
+    private static final String FUNCTIONS = """
             set -o pipefail
             run() { "$JAVA" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$@"; }
             skein() { run dev.skein.cli.SkeinCli "$@"; }

@@ -30,8 +30,7 @@ final class SmallConfig {
         return """
                 cluster: {name: dev, regions: [local], nodes: %s, namespaces: [{name: default, shards: 2}]}
                 node: {%s, dataDirectory: '%s', transport: plaintext, logSegmentBytes: 4MiB}
-                """
-                .formatted(founders, identity(node, zone), directory.resolve("n" + node));
+                """.formatted(founders, identity(node, zone), directory.resolve("n" + node));
     }
 
     SkeinServer start(int node, String zone) {

@@ -70,8 +70,7 @@ class ConsoleBrowsingSystemTest {
         assumeTrue(Page.launch(nodeJs).isPresent(), "no Chromium is available for this machine");
         Files.createDirectories(PICTURES);
         List<Integer> ports = Ports.free(3);
-        String config =
-                """
+        String config = """
                 cluster:
                   name: test
                   regions: [local]
@@ -84,14 +83,13 @@ class ConsoleBrowsingSystemTest {
                   access: {rootKey: "%s", tokens: {secret: %s, audience: skein}}
                   logSegmentBytes: 4MiB
                   dataDirectory: "%s"
-                """
-                        .formatted(
-                                ports.get(0),
-                                ports.get(1),
-                                ports.get(2),
-                                Files.writeString(directory.resolve("root"), ROOT),
-                                TOKEN_SECRET,
-                                directory.resolve("data"));
+                """.formatted(
+                        ports.get(0),
+                        ports.get(1),
+                        ports.get(2),
+                        Files.writeString(directory.resolve("root"), ROOT),
+                        TOKEN_SECRET,
+                        directory.resolve("data"));
         Files.writeString(directory.resolve("node.yaml"), config);
         cluster = EmbeddedCluster.start(List.of(SkeinConfig.parse(config, "test.yaml")));
         console = "http://127.0.0.1:" + ports.get(2) + "/console";
@@ -335,16 +333,14 @@ class ConsoleBrowsingSystemTest {
     void aDevelopmentNodeShowsHowToPublishAndListen() throws IOException {
         List<Integer> ports = Ports.free(3);
         String endpoint = "127.0.0.1:" + ports.get(1);
-        String config =
-                """
+        String config = """
         cluster:
           name: dev
           regions: [local]
           nodes: [{id: dev, region: local, zone: a, peer: "127.0.0.1:%d", client: "%s"}]
           namespaces: [{name: default, shards: 1}]
         node: {id: dev, transport: plaintext, edge: {listen: "127.0.0.1:%d"}, dataDirectory: "%s"}
-        """
-                        .formatted(ports.get(0), endpoint, ports.get(2), directory.resolve("dev"));
+        """.formatted(ports.get(0), endpoint, ports.get(2), directory.resolve("dev"));
         try (EmbeddedCluster dev = EmbeddedCluster.start(List.of(SkeinConfig.parse(config, "dev.yaml")))) {
             Page page = Page.open(
                             nodeJs,
@@ -367,8 +363,7 @@ class ConsoleBrowsingSystemTest {
 
     @Test
     void theLabelsOfAChartAreExactAndFit() {
-        String wrongLabels =
-                """
+        String wrongLabels = """
                 Promise.all([import('/console/charts.js'), import('/console/dom.js')]).then(([{ Chart }, dom]) => {
                   const place = document.querySelector('#charts');
                   return [dom.milliseconds, (value) => String(Math.round(value))].flatMap((unit) => {
@@ -427,8 +422,9 @@ class ConsoleBrowsingSystemTest {
         withTeams(() -> {
             Rooms rooms = client.rooms().forUser(" ann");
             rooms.change("teams:names", RoomChange.create()).join();
-            Stream.of("ann", "ann lee", "ann\u00A0 ").forEach(user -> rooms.change("teams:names", RoomChange.add(user))
-                    .join());
+            Stream.of("ann", "ann lee", "ann\u00A0 ")
+                    .forEach(user ->
+                            rooms.change("teams:names", RoomChange.add(user)).join());
             Page page = open("/channels#channel=teams:names", 1280, "light")
                     .await(text("[data-serial='4'] dd", "add annU+00A0 U+0020"))
                     .await(text("[data-serial='4'] dd .escape", "U+00A0 U+0020"))

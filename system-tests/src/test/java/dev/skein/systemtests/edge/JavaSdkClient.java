@@ -141,7 +141,8 @@ final class JavaSdkClient implements SdkClient {
             return answer;
         });
         JsonNode counts = JavaSdkClient.<PresenceStatsResult>ask(
-                callback -> sdk.presenceStats(channel, callback), result -> JSON.createObjectNode()
+                callback -> sdk.presenceStats(channel, callback),
+                result -> JSON.createObjectNode()
                         .put("numClients", result.getNumClients())
                         .put("numUsers", result.getNumUsers()));
         return ((ObjectNode) members).setAll((ObjectNode) counts);

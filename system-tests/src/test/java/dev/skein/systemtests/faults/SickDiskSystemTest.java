@@ -191,9 +191,9 @@ class SickDiskSystemTest {
     }
 
     private SkeinException refusal(String text) {
-        ExecutionException failed =
-                assertThrows(ExecutionException.class, () -> client.publish(channel, OutgoingMessage.of(text))
-                        .get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS));
+        ExecutionException failed = assertThrows(
+                ExecutionException.class,
+                () -> client.publish(channel, OutgoingMessage.of(text)).get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS));
         return (SkeinException) failed.getCause();
     }
 

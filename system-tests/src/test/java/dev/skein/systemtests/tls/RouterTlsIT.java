@@ -123,9 +123,7 @@ class RouterTlsIT {
                   dataDirectory: "%1$s/data-us-b"
                   logSegmentBytes: 4MiB
                   tls: {certificate: "%1$s/us-b.pem", key: "%1$s/us-b-key.pem", trust: "%1$s/ca.pem"}
-                """
-                        .formatted(directory, nodes.peer("us"), addresses.get(0), addresses.get(1)),
-                "test.yaml");
+                """.formatted(directory, nodes.peer("us"), addresses.get(0), addresses.get(1)), "test.yaml");
     }
 
     private RouterTls routerTls(TlsNodes nodes) throws IOException, CredentialsException {

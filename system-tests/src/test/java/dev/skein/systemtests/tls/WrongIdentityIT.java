@@ -191,9 +191,9 @@ class WrongIdentityIT {
                 .tls(tls)
                 .requestTimeout(Duration.ofSeconds(2))
                 .build()) {
-            CompletionException failed =
-                    assertThrows(CompletionException.class, () -> client.history(HistoryQuery.oldestFirst("room"))
-                            .join());
+            CompletionException failed = assertThrows(
+                    CompletionException.class,
+                    () -> client.history(HistoryQuery.oldestFirst("room")).join());
             return ((SkeinException) failed.getCause()).reason();
         }
     }

@@ -39,10 +39,12 @@ final class CredentialCopy {
     /** Fetches the first page now, and the others as they are read. Empty if the caller may not read revocations. */
     Optional<Stream<Keys>> export() {
         try {
-            return Optional.of(Stream.iterate(Optional.of(calls.exportKeys(0)), Optional::isPresent, page -> page.map(
-                                    ExportKeysResponse::getNextPage)
-                            .filter(next -> next != 0)
-                            .map(calls::exportKeys))
+            return Optional.of(Stream.iterate(
+                            Optional.of(calls.exportKeys(0)),
+                            Optional::isPresent,
+                            page -> page.map(ExportKeysResponse::getNextPage)
+                                    .filter(next -> next != 0)
+                                    .map(calls::exportKeys))
                     .map(page -> page.orElseThrow().getKeys())
                     .map(keys -> withKeys ? keys : keys.toBuilder().clearKeys().build()));
         } catch (SkeinException failed) {

@@ -63,9 +63,10 @@ record KeptMessages(
                         gap.getCause() == GapCause.GAP_CAUSE_DELETED && revived.containsKey(channel.getChannel()))
                 .forEach(gap -> uncopied.computeIfAbsent(channel.getChannel(), name -> TreeRangeSet.create())
                         .add(Range.closedOpen(gap.getFirstSerial(), gap.getLastSerial() + 1))));
-        ShardFile.forEachRun(uncopied.isEmpty() ? List.of() : files, run -> uncopied.getOrDefault(
-                        run.getChannel(), TreeRangeSet.create())
-                .remove(Range.closedOpen(run.getFirstSerial(), run.getFirstSerial() + run.getBodiesCount())));
+        ShardFile.forEachRun(
+                uncopied.isEmpty() ? List.of() : files,
+                run -> uncopied.getOrDefault(run.getChannel(), TreeRangeSet.create())
+                        .remove(Range.closedOpen(run.getFirstSerial(), run.getFirstSerial() + run.getBodiesCount())));
         uncopied.forEach((channel, deleted) ->
                 revived.get(channel).removeIf(serial -> deleted.intersects(Range.greaterThan(serial))));
         return revived;

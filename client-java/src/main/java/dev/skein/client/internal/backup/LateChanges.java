@@ -194,9 +194,10 @@ final class LateChanges {
                             .build());
         }
         if (action == RoomAction.ROOM_ACTION_UPDATE) {
-            settings.merge(channel, change, (earlier, later) -> earlier.toBuilder()
-                    .mergeFrom(later)
-                    .build());
+            settings.merge(
+                    channel,
+                    change,
+                    (earlier, later) -> earlier.toBuilder().mergeFrom(later).build());
         } else if (action != RoomAction.ROOM_ACTION_MARK_UNREAD) {
             participants.add(new Participant(channel, RoomChanges.subject(body)));
         }

@@ -102,8 +102,9 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
                 .orElseThrow();
         return timeMillis > last.record().getTimeMs()
                 && (returned.timeMillis() <= timeMillis
-                        || returned.files().stream().anyMatch(file -> new EpochChange(List.of(last), List.of(file))
-                                .hasContinuedAt(timeMillis)));
+                        || returned.files().stream()
+                                .anyMatch(file ->
+                                        new EpochChange(List.of(last), List.of(file)).hasContinuedAt(timeMillis)));
     }
 
     private static boolean isOlder(NamespaceVersion one, NamespaceVersion other) {

@@ -120,12 +120,11 @@ final class RestoreRun {
         if (options.shards() != 0) {
             spec.setShards(options.shards());
         }
-        SurvivalGoal goal =
-                switch (options.survivalGoal()) {
-                    case ZONE -> SurvivalGoal.SURVIVAL_GOAL_ZONE;
-                    case REGION -> SurvivalGoal.SURVIVAL_GOAL_REGION;
-                    default -> SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED;
-                };
+        SurvivalGoal goal = switch (options.survivalGoal()) {
+            case ZONE -> SurvivalGoal.SURVIVAL_GOAL_ZONE;
+            case REGION -> SurvivalGoal.SURVIVAL_GOAL_REGION;
+            default -> SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED;
+        };
         if (goal != SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED && goal != spec.getSurvivalGoal()) {
             spec.setSurvivalGoal(goal).clearVoters();
         }

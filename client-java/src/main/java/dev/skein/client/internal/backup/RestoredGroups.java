@@ -70,19 +70,18 @@ final class RestoredGroups {
         String start = request.getStart().getEarliest()
                 ? "the earliest message"
                 : Instant.ofEpochMilli(request.getStart().getSinceMs()).toString();
-        String how =
-                switch (progress) {
-                    case EXACT -> "where it was in each channel";
-                    case REWOUND ->
-                        "where it was in each channel, and may repeat messages in channels that got removed or failed"
-                                + " ones back";
-                    case RECOVERED ->
-                        "where it was in each channel after a forced recovery, and may repeat acknowledged messages";
-                    case TOO_MANY_CHANNELS ->
-                        "but may repeat acknowledged messages, because more than " + RestoreLimits.PENDING_CHANNELS_MAX
-                                + " channels of a shard have a backlog";
-                    case BY_TIME -> "from " + start + ", and may repeat acknowledged messages";
-                };
+        String how = switch (progress) {
+            case EXACT -> "where it was in each channel";
+            case REWOUND ->
+                "where it was in each channel, and may repeat messages in channels that got removed or failed"
+                        + " ones back";
+            case RECOVERED ->
+                "where it was in each channel after a forced recovery, and may repeat acknowledged messages";
+            case TOO_MANY_CHANNELS ->
+                "but may repeat acknowledged messages, because more than " + RestoreLimits.PENDING_CHANNELS_MAX
+                        + " channels of a shard have a backlog";
+            case BY_TIME -> "from " + start + ", and may repeat acknowledged messages";
+        };
         return "consumer group " + name + " continues " + how + "; attempts count from zero"
                 + (request.getSpec().hasWebhook() ? "; its webhook is paused, and needs its secret again" : "");
     }

@@ -144,8 +144,9 @@ final class RoomsBeforeRecovery implements AutoCloseable {
             ParticipantRecord laterRecord = laterUsers.getOrDefault(user, none);
             // A later history does not list a user whose join was lost, although it has not removed them.
             boolean roleCounts = changed.roles.contains(user) || (incomplete && then.getJoinedSerial() <= lastKept);
-            users.compute(user, (key, unused) -> restricted(then, laterRecord, roleCounts)
-                    .orElse(null));
+            users.compute(
+                    user,
+                    (key, unused) -> restricted(then, laterRecord, roleCounts).orElse(null));
             differs |= !changed.users.contains(user) && !then.equals(laterRecord);
         }
         losses.roomsAcrossRecovery.add(name, incomplete && differs ? 1 : 0);

@@ -179,7 +179,11 @@ public final class Attendance {
      * @param data that the place was told to have, if it isn't about watching
      */
     private record Question(
-            Place place, boolean watch, boolean missed, @Nullable ByteString data, List<Waiting> waiting) {}
+            Place place,
+            boolean watch,
+            boolean missed,
+            @Nullable ByteString data,
+            List<Waiting> waiting) {}
 
     // ---- what the application wants
 

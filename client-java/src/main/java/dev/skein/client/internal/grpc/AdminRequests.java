@@ -99,8 +99,9 @@ public final class AdminRequests implements Admin {
                         !spec.regions().isEmpty() || spec.autoHome() || spec.changes(),
                         spec.changes() ? CHANGES : RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
-                                false, (channel, millis, answer) -> stub(channel, millis)
-                                        .createNamespace(request, answer)))
+                                false,
+                                (channel, millis, answer) ->
+                                        stub(channel, millis).createNamespace(request, answer)))
                 .thenApply(AdminValues::namespace);
     }
 
@@ -128,17 +129,20 @@ public final class AdminRequests implements Admin {
                 .setName(name)
                 .setEpoch(epoch)
                 .build();
-        return this.<DeleteNamespaceResponse>send(false, (channel, millis, answer) -> stub(channel, millis)
-                        .deleteNamespace(request, answer))
+        return this.<DeleteNamespaceResponse>send(
+                        false,
+                        (channel, millis, answer) -> stub(channel, millis).deleteNamespace(request, answer))
                 .thenApply(done -> null);
     }
 
     @Override
     public CompletableFuture<AuditPage> audit(AuditQuery query) {
         var request = AuditValues.request(query);
-        return this.<ReadAuditResponse>send(true, (channel, millis, answer) -> AuditGrpc.newStub(channel)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .readAudit(request, answer))
+        return this.<ReadAuditResponse>send(
+                        true,
+                        (channel, millis, answer) -> AuditGrpc.newStub(channel)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .readAudit(request, answer))
                 .thenApply(response -> AuditValues.page(query, response));
     }
 
@@ -152,8 +156,9 @@ public final class AdminRequests implements Admin {
                                 || request.getResidency().getRegionsCount() > 0,
                         change.enableChanges() ? CHANGES : partial ? PARTIAL_CHANGE : RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
-                                true, (channel, millis, answer) -> stub(channel, millis)
-                                        .alterNamespace(request, answer)))
+                                true,
+                                (channel, millis, answer) ->
+                                        stub(channel, millis).alterNamespace(request, answer)))
                 .thenApply(AdminValues::namespace)
                 .thenApply(altered -> requirePayload(change.payload(), altered));
     }
@@ -189,16 +194,20 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<PlanReport> plan(PlanQuery query) {
         var request = PlanValues.request(query);
-        return this.<PlanResponse>send(true, (channel, millis, answer) -> PlanningGrpc.newStub(channel)
-                        .withDeadlineAfter(PLAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                        .plan(request, answer))
+        return this.<PlanResponse>send(
+                        true,
+                        (channel, millis, answer) -> PlanningGrpc.newStub(channel)
+                                .withDeadlineAfter(PLAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                                .plan(request, answer))
                 .thenApply(PlanValues::report);
     }
 
     @Override
     public CompletableFuture<List<Namespace>> namespaces() {
-        return this.<ListNamespacesResponse>send(true, (channel, millis, answer) -> stub(channel, millis)
-                        .listNamespaces(ListNamespacesRequest.getDefaultInstance(), answer))
+        return this.<ListNamespacesResponse>send(
+                        true,
+                        (channel, millis, answer) -> stub(channel, millis)
+                                .listNamespaces(ListNamespacesRequest.getDefaultInstance(), answer))
                 .thenApply(response -> response.getNamespacesList().stream()
                         .map(AdminValues::namespace)
                         .toList());
@@ -285,8 +294,10 @@ public final class AdminRequests implements Admin {
 
     @Override
     public CompletableFuture<Integer> snapshot() {
-        return this.<SnapshotResponse>send(true, (channel, millis, answer) -> stub(channel, millis)
-                        .snapshot(SnapshotRequest.getDefaultInstance(), answer))
+        return this.<SnapshotResponse>send(
+                        true,
+                        (channel, millis, answer) ->
+                                stub(channel, millis).snapshot(SnapshotRequest.getDefaultInstance(), answer))
                 .thenApply(SnapshotResponse::getShards);
     }
 
@@ -294,15 +305,18 @@ public final class AdminRequests implements Admin {
     public CompletableFuture<CreatedKey> createKey(KeySpec spec) {
         var request =
                 CreateKeyRequest.newBuilder().setKey(AccessValues.key(spec)).build();
-        return this.<CreateKeyResponse>send(false, (channel, millis, answer) -> stub(channel, millis)
-                        .createKey(request, answer))
+        return this.<CreateKeyResponse>send(
+                        false,
+                        (channel, millis, answer) -> stub(channel, millis).createKey(request, answer))
                 .thenApply(AccessValues::created);
     }
 
     @Override
     public CompletableFuture<List<AccessKey>> keys() {
-        return this.<ListKeysResponse>send(true, (channel, millis, answer) -> stub(channel, millis)
-                        .listKeys(ListKeysRequest.getDefaultInstance(), answer))
+        return this.<ListKeysResponse>send(
+                        true,
+                        (channel, millis, answer) ->
+                                stub(channel, millis).listKeys(ListKeysRequest.getDefaultInstance(), answer))
                 .thenApply(response ->
                         response.getKeysList().stream().map(AccessValues::key).toList());
     }

@@ -42,13 +42,12 @@ final class AuditValues {
     }
 
     private static AuditRecord record(dev.skein.proto.admin.v1.AuditRecord record) {
-        AuditRecord.Outcome outcome =
-                switch (record.getOutcome()) {
-                    case AUDIT_OUTCOME_SUCCEEDED -> AuditRecord.Outcome.SUCCEEDED;
-                    case AUDIT_OUTCOME_FAILED -> AuditRecord.Outcome.FAILED;
-                    case AUDIT_OUTCOME_DENIED -> AuditRecord.Outcome.DENIED;
-                    default -> AuditRecord.Outcome.UNKNOWN;
-                };
+        AuditRecord.Outcome outcome = switch (record.getOutcome()) {
+            case AUDIT_OUTCOME_SUCCEEDED -> AuditRecord.Outcome.SUCCEEDED;
+            case AUDIT_OUTCOME_FAILED -> AuditRecord.Outcome.FAILED;
+            case AUDIT_OUTCOME_DENIED -> AuditRecord.Outcome.DENIED;
+            default -> AuditRecord.Outcome.UNKNOWN;
+        };
         return new AuditRecord(
                 record.getId(),
                 Instant.ofEpochMilli(record.getTimeMs()),

@@ -24,7 +24,8 @@ public final class BalancerRequests implements Balancer {
     @Override
     public CompletableFuture<BalancerStatus> status() {
         return calls.<dev.skein.proto.admin.v1.BalancerStatus>send(
-                        true, (channel, millis, response) -> BalancerGrpc.newStub(channel)
+                        true,
+                        (channel, millis, response) -> BalancerGrpc.newStub(channel)
                                 .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                                 .getBalancer(GetBalancerRequest.getDefaultInstance(), response))
                 .thenApply(BalancerRequests::translate);
@@ -50,7 +51,8 @@ public final class BalancerRequests implements Balancer {
 
     private CompletableFuture<BalancerStatus> send(ConfigureBalancerRequest request) {
         return calls.<dev.skein.proto.admin.v1.BalancerStatus>send(
-                        true, (channel, millis, response) -> BalancerGrpc.newStub(channel)
+                        true,
+                        (channel, millis, response) -> BalancerGrpc.newStub(channel)
                                 .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                                 .configureBalancer(request, response))
                 .thenApply(BalancerRequests::translate);
@@ -58,15 +60,14 @@ public final class BalancerRequests implements Balancer {
 
     static BalancerStatus translate(dev.skein.proto.admin.v1.BalancerStatus status) {
         BalancerSettings settings = status.getSettings();
-        BalancerStatus.State state =
-                switch (status.getState()) {
-                    case BALANCER_STATE_OFF -> BalancerStatus.State.OFF;
-                    case BALANCER_STATE_BALANCED -> BalancerStatus.State.BALANCED;
-                    case BALANCER_STATE_MOVING -> BalancerStatus.State.MOVING;
-                    case BALANCER_STATE_WAITING -> BalancerStatus.State.WAITING;
-                    case BALANCER_STATE_PAUSED -> BalancerStatus.State.PAUSED;
-                    default -> BalancerStatus.State.UNKNOWN;
-                };
+        BalancerStatus.State state = switch (status.getState()) {
+            case BALANCER_STATE_OFF -> BalancerStatus.State.OFF;
+            case BALANCER_STATE_BALANCED -> BalancerStatus.State.BALANCED;
+            case BALANCER_STATE_MOVING -> BalancerStatus.State.MOVING;
+            case BALANCER_STATE_WAITING -> BalancerStatus.State.WAITING;
+            case BALANCER_STATE_PAUSED -> BalancerStatus.State.PAUSED;
+            default -> BalancerStatus.State.UNKNOWN;
+        };
         return new BalancerStatus(
                 state,
                 status.getDetail(),
@@ -86,13 +87,12 @@ public final class BalancerRequests implements Balancer {
     }
 
     private static BalancerStatus.Move move(ShardMove move) {
-        BalancerStatus.Phase phase =
-                switch (move.getPhase()) {
-                    case MOVE_PHASE_COPYING -> BalancerStatus.Phase.COPYING;
-                    case MOVE_PHASE_SWITCHING -> BalancerStatus.Phase.SWITCHING;
-                    case MOVE_PHASE_BLOCKED -> BalancerStatus.Phase.BLOCKED;
-                    default -> BalancerStatus.Phase.UNKNOWN;
-                };
+        BalancerStatus.Phase phase = switch (move.getPhase()) {
+            case MOVE_PHASE_COPYING -> BalancerStatus.Phase.COPYING;
+            case MOVE_PHASE_SWITCHING -> BalancerStatus.Phase.SWITCHING;
+            case MOVE_PHASE_BLOCKED -> BalancerStatus.Phase.BLOCKED;
+            default -> BalancerStatus.Phase.UNKNOWN;
+        };
         return new BalancerStatus.Move(
                 move.getNamespace(),
                 move.getShard(),

@@ -37,9 +37,11 @@ public final class DeletionRequests implements Deletions {
     }
 
     private CompletableFuture<DeletionResult> send(DeleteMessagesRequest request) {
-        return calls.<DeleteMessagesResponse>send(true, (via, millis, answer) -> DeletionGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .deleteMessages(request, answer))
+        return calls.<DeleteMessagesResponse>send(
+                        true,
+                        (via, millis, answer) -> DeletionGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .deleteMessages(request, answer))
                 .thenApply(DeletionRequests::result);
     }
 

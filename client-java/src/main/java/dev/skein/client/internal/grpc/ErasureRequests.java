@@ -83,9 +83,11 @@ public final class ErasureRequests implements Erasure {
             if (result.isDone()) {
                 return;
             }
-            calls.<EraseResponse>send(true, (channel, millis, answer) -> ErasureGrpc.newStub(channel)
-                            .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                            .erase(request, answer))
+            calls.<EraseResponse>send(
+                            true,
+                            (channel, millis, answer) -> ErasureGrpc.newStub(channel)
+                                    .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                    .erase(request, answer))
                     .thenAccept(response -> received(report(response)))
                     .exceptionally(failure -> {
                         result.completeExceptionally(failure);

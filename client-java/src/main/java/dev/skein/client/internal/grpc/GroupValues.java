@@ -66,13 +66,11 @@ final class GroupValues {
     }
 
     static Group group(ConsumerGroup group) {
-        GroupStart start =
-                switch (group.getStart().getFromCase()) {
-                    case EARLIEST -> GroupStart.earliest();
-                    case SINCE_MS ->
-                        GroupStart.at(Instant.ofEpochMilli(group.getStart().getSinceMs()));
-                    default -> GroupStart.latest();
-                };
+        GroupStart start = switch (group.getStart().getFromCase()) {
+            case EARLIEST -> GroupStart.earliest();
+            case SINCE_MS -> GroupStart.at(Instant.ofEpochMilli(group.getStart().getSinceMs()));
+            default -> GroupStart.latest();
+        };
         return new Group(
                 spec(group.getSpec()),
                 group.getId(),

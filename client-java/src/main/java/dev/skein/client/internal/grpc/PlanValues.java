@@ -22,10 +22,11 @@ final class PlanValues {
                 .addAllRemoveRegions(query.removedRegions())
                 .setHomeRegion(query.homeRegion())
                 .setLoseRegion(query.lostRegion());
-        query.addedNodes().forEach(node -> request.addAddNodesBuilder()
-                .setRegion(node.region())
-                .setZone(node.zone())
-                .setDiskBytes(node.diskBytes()));
+        query.addedNodes()
+                .forEach(node -> request.addAddNodesBuilder()
+                        .setRegion(node.region())
+                        .setZone(node.zone())
+                        .setDiskBytes(node.diskBytes()));
         query.created().forEach(spec -> request.addCreateNamespaces(AdminValues.spec(spec)));
         query.altered().forEach(change -> request.addAlterNamespaces(AdminValues.change(change)));
         return request.build();

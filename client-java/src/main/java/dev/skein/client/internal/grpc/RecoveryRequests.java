@@ -48,9 +48,11 @@ public final class RecoveryRequests implements Recovery {
                 .setHomeRegion(wanted.homeRegion().orElse(""))
                 .setDryRun(dryRun)
                 .build();
-        return calls.<RecoverResponse>send(true, (channel, millis, response) -> AdminGrpc.newStub(channel)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .status(StatusRequest.getDefaultInstance(), new Probe(channel, request, response)))
+        return calls.<RecoverResponse>send(
+                        true,
+                        (channel, millis, response) -> AdminGrpc.newStub(channel)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .status(StatusRequest.getDefaultInstance(), new Probe(channel, request, response)))
                 .thenApply(RecoveryRequests::report);
     }
 

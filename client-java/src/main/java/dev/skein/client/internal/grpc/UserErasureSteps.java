@@ -25,9 +25,11 @@ record UserErasureSteps(
         }
         EraseUserRequest request =
                 EraseUserRequest.newBuilder().setUser(user).setCursor(cursor).build();
-        calls.<EraseUserResponse>send(true, (via, millis, answer) -> ErasureGrpc.newStub(via)
-                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                        .eraseUser(request, answer))
+        calls.<EraseUserResponse>send(
+                        true,
+                        (via, millis, answer) -> ErasureGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .eraseUser(request, answer))
                 .thenAccept(response ->
                         received(response, response.getCursor().equals(cursor) ? sinceNanos : System.nanoTime()))
                 .exceptionally(failure -> {

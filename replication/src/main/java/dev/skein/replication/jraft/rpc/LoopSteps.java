@@ -109,11 +109,10 @@ public final class LoopSteps {
 
     /** Has a small request's success handled on the loop that reads it. JRaft puts responses in order itself. */
     InvokeCallback onLoop(RaftMessage request, InvokeCallback callback) {
-        boolean small =
-                switch (request.kind()) {
-                    case APPEND_ENTRIES, HEARTBEAT, READ_INDEX -> request.body().size() <= BYTES_MAX;
-                    default -> false;
-                };
+        boolean small = switch (request.kind()) {
+            case APPEND_ENTRIES, HEARTBEAT, READ_INDEX -> request.body().size() <= BYTES_MAX;
+            default -> false;
+        };
         return small
                 ? new LoopCallback() {
                     @Override

@@ -120,20 +120,19 @@ public final class ChangeApplier implements RemovalListener {
 
     @Override
     public void beforeHide(ChannelHead head, long first, long last, RemovalCause cause) {
-        boolean hasRows =
-                switch (cause) {
-                    case DELETED, EXPIRED, LETTER_ENDED, RESTORED -> head.hasLabels();
-                    // This class has removed the rows already.
-                    case DELETED_BY_CHANGE,
-                            WITH_ORIGINAL,
-                            WITH_TRIMMED_ORIGINAL,
-                            REPLACED_BY_EDIT,
-                            REPLACED_BY_MARKER,
-                            COMPACTED,
-                            REACTION_CLEARED -> false;
-                    // A namespace with changes has no retention by key.
-                    case SUPERSEDED -> false;
-                };
+        boolean hasRows = switch (cause) {
+            case DELETED, EXPIRED, LETTER_ENDED, RESTORED -> head.hasLabels();
+            // This class has removed the rows already.
+            case DELETED_BY_CHANGE,
+                    WITH_ORIGINAL,
+                    WITH_TRIMMED_ORIGINAL,
+                    REPLACED_BY_EDIT,
+                    REPLACED_BY_MARKER,
+                    COMPACTED,
+                    REACTION_CLEARED -> false;
+            // A namespace with changes has no retention by key.
+            case SUPERSEDED -> false;
+        };
         if (hasRows) {
             removeRows(head, first, last);
         }

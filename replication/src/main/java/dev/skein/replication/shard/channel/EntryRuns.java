@@ -29,7 +29,8 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
      * @param firstSerial of the run
      * @param posting null below feature level 7
      */
-    public record Name(ByteRange name, long firstSerial, @Nullable Posting posting) {
+    public record Name(
+            ByteRange name, long firstSerial, @Nullable Posting posting) {
 
         static Name of(PostingRow.Linked linked) {
             return new Name(linked.channel(), linked.posting().firstSerial(), linked.posting());

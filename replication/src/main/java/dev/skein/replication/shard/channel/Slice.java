@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param shardSerial of the first message
  * @param place null if the whole entry must be read
  */
-public record Slice(int section, int ordinal, int count, long shardSerial, @Nullable Place place) {
+public record Slice(
+        int section,
+        int ordinal,
+        int count,
+        long shardSerial,
+        @Nullable Place place) {
 
     public Slice(int section, int ordinal, int count, long shardSerial) {
         this(section, ordinal, count, shardSerial, null);

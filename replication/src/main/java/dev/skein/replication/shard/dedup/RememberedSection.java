@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent")
 public // compared by nobody
-record RememberedSection(long first, int[] marks, List<ReceiptRun> runs, @Nullable Error refusal) {
+record RememberedSection(
+        long first,
+        int[] marks,
+        List<ReceiptRun> runs,
+        @Nullable Error refusal) {
 
     private static final int TAKEN = 1;
     private static final int REFUSED = 2;

@@ -80,14 +80,13 @@ public final class LetterTables implements RemovalListener {
     /** The gap tells watches that arrive late. */
     @Override
     public void hidden(ChannelHead head, HistoryGap gap, RemovalCause cause) {
-        boolean retracts =
-                switch (cause) {
-                    case DELETED_BY_CHANGE, WITH_ORIGINAL, REPLACED_BY_EDIT, REACTION_CLEARED -> true;
-                    // A letter outlives its original, so removed(), keyed() and remove() act even if nothing is hidden.
-                    case DELETED, SUPERSEDED, LETTER_ENDED -> false;
-                    // A letter has its own time to live, and retention and restores leave it alone.
-                    case EXPIRED, WITH_TRIMMED_ORIGINAL, RESTORED, REPLACED_BY_MARKER, COMPACTED -> false;
-                };
+        boolean retracts = switch (cause) {
+            case DELETED_BY_CHANGE, WITH_ORIGINAL, REPLACED_BY_EDIT, REACTION_CLEARED -> true;
+            // A letter outlives its original, so removed(), keyed() and remove() act even if nothing is hidden.
+            case DELETED, SUPERSEDED, LETTER_ENDED -> false;
+            // A letter has its own time to live, and retention and restores leave it alone.
+            case EXPIRED, WITH_TRIMMED_ORIGINAL, RESTORED, REPLACED_BY_MARKER, COMPACTED -> false;
+        };
         if (retracts && summary.getWatches() > 0) {
             watches.queue(WatchTable.only(head.channel(), gap.getFirstSerial(), progress.logTime).toBuilder()
                     .setLastSerial(gap.getLastSerial())
@@ -155,8 +154,9 @@ public final class LetterTables implements RemovalListener {
         return Stream.of(command.getWatchList(), command.getUnwatchList(), command.getRetractList())
                         .flatMap(List::stream)
                         .allMatch(watch -> isWellFormed(watch.getLetter(), watch.getOrigin()))
-                && command.getAdoptList().stream().allMatch(row -> row.getLineage().getOriginsList().stream()
-                        .allMatch(origin -> isWellFormed(row.getLetter(), origin)));
+                && command.getAdoptList().stream()
+                        .allMatch(row -> row.getLineage().getOriginsList().stream()
+                                .allMatch(origin -> isWellFormed(row.getLetter(), origin)));
     }
 
     private static boolean isWellFormed(LetterRef letter, LetterOrigin origin) {

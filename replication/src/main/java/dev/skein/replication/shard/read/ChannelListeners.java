@@ -17,8 +17,10 @@ public final class ChannelListeners<K, E> {
 
     public synchronized Registration add(K channel, Consumer<E> onEvent, Runnable onLost) {
         Registration added = new Registration(channel, onEvent, onLost);
-        byChannel.merge(channel, List.of(added), (some, more) -> Stream.concat(some.stream(), more.stream())
-                .toList());
+        byChannel.merge(
+                channel,
+                List.of(added),
+                (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
         return added;
     }
 

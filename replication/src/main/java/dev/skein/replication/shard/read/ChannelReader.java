@@ -117,9 +117,11 @@ public final class ChannelReader {
             Progress progress = Progress.of(view);
             progress.advanceTime(time.wallMillis());
             UnreadCounter counter = new UnreadCounter(
-                    view, progress, request.getChannels().getUser(), request.getUnreadMax(), query -> new PageReader(
-                                    view, entries, query, progress.logTime)
-                            .read());
+                    view,
+                    progress,
+                    request.getChannels().getUser(),
+                    request.getUnreadMax(),
+                    query -> new PageReader(view, entries, query, progress.logTime).read());
             return request.getChannels().getChannelsList().stream()
                     .map(counter::count)
                     .toList();

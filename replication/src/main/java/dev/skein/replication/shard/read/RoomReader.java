@@ -181,9 +181,12 @@ final class RoomReader {
             return;
         }
         ChannelHead head = head(channel);
-        UnreadCount count = new UnreadCounter(view, progress, user, UNREAD_MAX, query -> new PageReader(
-                                view, entries, query, progress.logTime)
-                        .read())
+        UnreadCount count = new UnreadCounter(
+                        view,
+                        progress,
+                        user,
+                        UNREAD_MAX,
+                        query -> new PageReader(view, entries, query, progress.logTime).read())
                 .count(head, own.getJoinedSerial());
         ListedRoom.Builder listed = response.addListedBuilder()
                 .setRoom(room(channel, Objects.requireNonNull(rooms.room(channel)))

@@ -171,12 +171,14 @@ final class RoomEdit {
                     ? Hashing.sha256().hashString(name + "\0" + author, UTF_8).asLong() | 1
                     : 0;
             checkLimits(name, invitation);
-            edit(name, user -> user.setRole(role)
-                    .setInvitation(invitation)
-                    .clearStaysOut()
-                    .setJoinedSerial(serial)
-                    .setJoinedMs(progress.logTime)
-                    .setHistoryHidden(room.getHideHistory()));
+            edit(
+                    name,
+                    user -> user.setRole(role)
+                            .setInvitation(invitation)
+                            .clearStaysOut()
+                            .setJoinedSerial(serial)
+                            .setJoinedMs(progress.logTime)
+                            .setHistoryHidden(room.getHideHistory()));
         }
     }
 

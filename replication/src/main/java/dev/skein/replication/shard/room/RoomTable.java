@@ -156,18 +156,17 @@ public final class RoomTable implements RemovalListener {
 
     @Override
     public void hidden(ChannelHead head, HistoryGap range, RemovalCause cause) {
-        boolean shows =
-                switch (cause) {
-                    case DELETED, DELETED_BY_CHANGE, EXPIRED, LETTER_ENDED -> true;
-                    case RESTORED,
-                            SUPERSEDED,
-                            WITH_ORIGINAL,
-                            WITH_TRIMMED_ORIGINAL,
-                            REPLACED_BY_EDIT,
-                            REPLACED_BY_MARKER,
-                            COMPACTED,
-                            REACTION_CLEARED -> false;
-                };
+        boolean shows = switch (cause) {
+            case DELETED, DELETED_BY_CHANGE, EXPIRED, LETTER_ENDED -> true;
+            case RESTORED,
+                    SUPERSEDED,
+                    WITH_ORIGINAL,
+                    WITH_TRIMMED_ORIGINAL,
+                    REPLACED_BY_EDIT,
+                    REPLACED_BY_MARKER,
+                    COMPACTED,
+                    REACTION_CLEARED -> false;
+        };
         if (shows && progress.hasParticipants()) {
             note(head.channel(), "");
         }

@@ -79,9 +79,11 @@ class EarlyElectionsIT {
     @Test
     void aSleepingLeaderThatFallsSilentIsSucceeded() {
         start(500);
-        eventually("the group sleeps", () -> nodes.members.stream()
-                .map(member -> member.replica("g"))
-                .allMatch(node -> ((LinkedNodeOptions) node.getOptions()).isAsleep(node)));
+        eventually(
+                "the group sleeps",
+                () -> nodes.members.stream()
+                        .map(member -> member.replica("g"))
+                        .allMatch(node -> ((LinkedNodeOptions) node.getOptions()).isAsleep(node)));
 
         between(us, eu, WireProxy::silence);
         between(us, ap, WireProxy::silence);
@@ -138,8 +140,10 @@ class EarlyElectionsIT {
     }
 
     private void awaitLeadersEntry() {
-        eventually("all have the leader's entry", () -> nodes.members.stream()
-                .allMatch(member -> member.replica("g").getLastLogIndex() >= 1));
+        eventually(
+                "all have the leader's entry",
+                () -> nodes.members.stream()
+                        .allMatch(member -> member.replica("g").getLastLogIndex() >= 1));
     }
 
     private static void between(LinkedNodes.Member one, LinkedNodes.Member other, Consumer<WireProxy> fault) {

@@ -189,8 +189,9 @@ final class LinkedNodes implements AutoCloseable {
                 from.links.connect(to);
             }
         }
-        eventually("all links up", () -> members.stream()
-                .allMatch(m -> m.wires.keySet().stream().allMatch(m.links::isUp)));
+        eventually(
+                "all links up",
+                () -> members.stream().allMatch(m -> m.wires.keySet().stream().allMatch(m.links::isUp)));
         return this;
     }
 

@@ -329,8 +329,10 @@ class RaftLinksIT {
             for (int i = 1; i <= 20; i++) {
                 int count = i;
                 LinkedNodes.propose(node, "entry " + i);
-                eventually("followers applied " + i, () -> nodes.members.stream()
-                        .allMatch(m -> m.machine("g").applied.size() == count));
+                eventually(
+                        "followers applied " + i,
+                        () -> nodes.members.stream()
+                                .allMatch(m -> m.machine("g").applied.size() == count));
             }
         }
     }
@@ -362,8 +364,10 @@ class RaftLinksIT {
         try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", 500, 5, deadPeer)) {
             LinkedNodes.Member leader = nodes.leader("g");
             LinkedNodes.propose(leader.replica("g"), "entry");
-            eventually("applied", () -> nodes.members.stream()
-                    .allMatch(m -> m.machine("g").applied.size() == 1));
+            eventually(
+                    "applied",
+                    () -> nodes.members.stream()
+                            .allMatch(m -> m.machine("g").applied.size() == 1));
             RaftMessage vote = vote(leader, deadPeer, 9);
             assertThrows(
                     RemotingException.class,
@@ -379,8 +383,10 @@ class RaftLinksIT {
             for (int i = 0; i < groups; i++) {
                 String group = "g" + i;
                 LinkedNodes.propose(nodes.leader(group).replica(group), "entry of " + group);
-                eventually("applied in " + group, () -> nodes.members.stream()
-                        .allMatch(m -> m.machine(group).applied.equals(List.of("entry of " + group))));
+                eventually(
+                        "applied in " + group,
+                        () -> nodes.members.stream()
+                                .allMatch(m -> m.machine(group).applied.equals(List.of("entry of " + group))));
             }
             for (LinkedNodes.Member member : nodes.members) {
                 assertEquals(2, member.channels.get());

@@ -72,8 +72,10 @@ class SleepIT {
             awaitBeats(10);
             return sent("bytes") - bytes < 20 * (sent("frames") - frames);
         });
-        eventually("no thread of a single replica", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().matches("(ReadOnlyService|JRaft-RPC-Processor).*")));
+        eventually(
+                "no thread of a single replica",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().matches("(ReadOnlyService|JRaft-RPC-Processor).*")));
     }
 
     @Test
@@ -171,20 +173,26 @@ class SleepIT {
     }
 
     private void awaitSuccessor() {
-        eventually("a successor", () -> followers.stream()
-                .anyMatch(follower -> follower.replica("g").isLeader(false)));
+        eventually(
+                "a successor",
+                () -> followers.stream()
+                        .anyMatch(follower -> follower.replica("g").isLeader(false)));
         eventually("the leader steps down", () -> !leader.replica("g").isLeader(false));
     }
 
     private void awaitApplied(int entries) {
-        eventually("applied", () -> nodes.members.stream()
-                .allMatch(member -> member.machine("g").applied.size() == entries));
+        eventually(
+                "applied",
+                () -> nodes.members.stream()
+                        .allMatch(member -> member.machine("g").applied.size() == entries));
     }
 
     private void awaitSleep(String group) {
-        eventually("asleep", () -> nodes.members.stream()
-                .map(member -> member.replica(group))
-                .allMatch(node -> ((LinkedNodeOptions) node.getOptions()).isAsleep(node)));
+        eventually(
+                "asleep",
+                () -> nodes.members.stream()
+                        .map(member -> member.replica(group))
+                        .allMatch(node -> ((LinkedNodeOptions) node.getOptions()).isAsleep(node)));
     }
 
     /** About ten of them take one election timeout. */

@@ -63,8 +63,9 @@ class NodeLogEntriesTest {
             assertEquals(List.of(), told);
 
             Files.writeString(directory.resolve("disk-fault"), "fail-read=" + segment());
-            assertThrows(UncheckedIOException.class, () -> entries.entries("g", 1, 1, false)
-                    .next());
+            assertThrows(
+                    UncheckedIOException.class,
+                    () -> entries.entries("g", 1, 1, false).next());
 
             assertEquals(1, told.size());
             assertTrue(String.valueOf(told.get(0).getMessage()).contains("cannot read index 1"), told::toString);

@@ -108,7 +108,8 @@ public final class BackupServices implements AutoCloseable {
                     .filter(request::containsEpochs)
                     .forEach(name -> backup.putEpochs(name, request.getEpochsOrThrow(name)));
             Reply.async(
-                    caller, () -> control.propose(ControlCommand.newBuilder().setRecordBackup(backup))
+                    caller,
+                    () -> control.propose(ControlCommand.newBuilder().setRecordBackup(backup))
                             .thenApply(done -> RecordBackupResponse.getDefaultInstance()));
         }
 

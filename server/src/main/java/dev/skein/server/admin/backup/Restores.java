@@ -69,9 +69,10 @@ final class Restores {
         ChannelName.checkNamespace(request.getNamespace());
         checkId(request.getRestoreId());
         var finish = FinishRestore.newBuilder().setName(request.getNamespace()).setRestoreId(request.getRestoreId());
-        return groups.add(request).thenCompose(response -> control.propose(
-                        ControlCommand.newBuilder().setFinishRestore(finish))
-                .thenApply(done -> response));
+        return groups.add(request)
+                .thenCompose(
+                        response -> control.propose(ControlCommand.newBuilder().setFinishRestore(finish))
+                                .thenApply(done -> response));
     }
 
     private CompletableFuture<BeginRestoreResponse> resume(BeginRestoreRequest request) {

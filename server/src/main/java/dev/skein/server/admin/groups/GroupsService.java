@@ -82,9 +82,12 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
-        Reply.async(caller, () -> (request.getWithLag() ? groups.list() : definitions())
-                .thenApply(
-                        all -> ListGroupsResponse.newBuilder().addAllGroups(all).build()));
+        Reply.async(
+                caller,
+                () -> (request.getWithLag() ? groups.list() : definitions())
+                        .thenApply(all -> ListGroupsResponse.newBuilder()
+                                .addAllGroups(all)
+                                .build()));
     }
 
     @Override
@@ -156,8 +159,10 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
-        Reply.async(caller, () -> control.propose(GroupRules.delete(groups.find(request.getName())))
-                .thenApply(committed -> DeleteGroupResponse.getDefaultInstance()));
+        Reply.async(
+                caller,
+                () -> control.propose(GroupRules.delete(groups.find(request.getName())))
+                        .thenApply(committed -> DeleteGroupResponse.getDefaultInstance()));
     }
 
     /**

@@ -61,16 +61,18 @@ record Projection(ControlState state, Conditions conditions) {
     /** What is placed on each node that has replicas. */
     Map<String, NodeShare> shares() {
         Map<String, NodeShare> shares = new HashMap<>();
-        placements().forEach((shard, placed) -> members(placed).forEach(node -> {
-            NodeShare was = share(shares, node);
-            shares.put(
-                    node,
-                    NodeShare.newBuilder()
-                            .setReplicas(was.getReplicas() + 1)
-                            .setLeaders(was.getLeaders() + (placed.getVoters(0).equals(node) ? 1 : 0))
-                            .setBytes(was.getBytes() + bytes(shard))
-                            .build());
-        }));
+        placements()
+                .forEach((shard, placed) -> members(placed).forEach(node -> {
+                    NodeShare was = share(shares, node);
+                    shares.put(
+                            node,
+                            NodeShare.newBuilder()
+                                    .setReplicas(was.getReplicas() + 1)
+                                    .setLeaders(was.getLeaders()
+                                            + (placed.getVoters(0).equals(node) ? 1 : 0))
+                                    .setBytes(was.getBytes() + bytes(shard))
+                                    .build());
+                }));
         return shares;
     }
 

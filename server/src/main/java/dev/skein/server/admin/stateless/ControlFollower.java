@@ -104,9 +104,10 @@ public final class ControlFollower implements Replication {
     }
 
     private static boolean hasLaterFence(ControlState state, ControlState other) {
-        return state.getFencedList().stream().anyMatch(fence -> other.getFencedList().stream()
-                .noneMatch(earlier -> earlier.getNode().equals(fence.getNode())
-                        && earlier.getStorageIncarnation() >= fence.getStorageIncarnation()));
+        return state.getFencedList().stream()
+                .anyMatch(fence -> other.getFencedList().stream()
+                        .noneMatch(earlier -> earlier.getNode().equals(fence.getNode())
+                                && earlier.getStorageIncarnation() >= fence.getStorageIncarnation()));
     }
 
     /** The storage nodes of this region in random order, then the others, then the seeds. */

@@ -224,8 +224,9 @@ public final class UserErasure {
                             : CompletableFuture.completedFuture(false))
                     .thenCompose(more -> more
                             ? CompletableFuture.completedFuture(null)
-                            : messages.extent(shard).thenAccept(extent -> cursor.setAfter(extent.getThrough())
-                                    .setThrough(extent.getLastShardSerial())));
+                            : messages.extent(shard)
+                                    .thenAccept(extent -> cursor.setAfter(extent.getThrough())
+                                            .setThrough(extent.getLastShardSerial())));
         }
         if (cursor.getAfter().getShardSerial() >= cursor.getThrough()) {
             cursor.setShard(shard.number() + 1).clearAfter();

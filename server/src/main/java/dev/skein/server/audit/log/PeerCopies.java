@@ -82,10 +82,11 @@ final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
                         .orTimeout(RPC_MILLIS, TimeUnit.MILLISECONDS)
                         .handle((done, failure) -> Optional.of(node.value()).filter(name -> failure != null)))
                 .toList();
-        return CompletableFuture.allOf(pulls.toArray(CompletableFuture[]::new)).thenApply(all -> pulls.stream()
-                .flatMap(pull -> pull.join().stream())
-                .sorted()
-                .toList());
+        return CompletableFuture.allOf(pulls.toArray(CompletableFuture[]::new))
+                .thenApply(all -> pulls.stream()
+                        .flatMap(pull -> pull.join().stream())
+                        .sorted()
+                        .toList());
     }
 
     @Override

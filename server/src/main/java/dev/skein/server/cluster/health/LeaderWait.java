@@ -74,14 +74,13 @@ public final class LeaderWait {
             state = present;
             sinceNanos = nowNanos;
         }
-        Duration limit =
-                switch (state) {
-                    case NO_REPLICAS -> NO_REPLICAS_TIMEOUT;
-                    case NO_QUORUM -> NO_QUORUM_TIMEOUT;
-                    case ELECTING -> TIMEOUT;
-                    case MOSTLY_LED -> MOSTLY_LED_TIMEOUT;
-                    case LED -> Duration.ZERO;
-                };
+        Duration limit = switch (state) {
+            case NO_REPLICAS -> NO_REPLICAS_TIMEOUT;
+            case NO_QUORUM -> NO_QUORUM_TIMEOUT;
+            case ELECTING -> TIMEOUT;
+            case MOSTLY_LED -> MOSTLY_LED_TIMEOUT;
+            case LED -> Duration.ZERO;
+        };
         return nowNanos - sinceNanos >= limit.toNanos() || nowNanos - startNanos >= TIMEOUT.toNanos();
     }
 

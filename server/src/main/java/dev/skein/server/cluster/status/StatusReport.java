@@ -67,9 +67,10 @@ final class StatusReport {
                 .setState("unknown")
                 .setLeaving(snapshot.control().getLeavingList().contains(name))
                 .setDraining(snapshot.control().getDrainingList().contains(name));
-        snapshot.node(name).ifPresent(node -> status.setEndpoint(node.getClientAddress())
-                .setVersion(node.getSoftwareVersion())
-                .setFeatureLevel(FeatureLevel.of(node.getFeatureLevel())));
+        snapshot.node(name)
+                .ifPresent(node -> status.setEndpoint(node.getClientAddress())
+                        .setVersion(node.getSoftwareVersion())
+                        .setFeatureLevel(FeatureLevel.of(node.getFeatureLevel())));
         snapshot.member(name).ifPresent(member -> describe(member, status));
         return status.build();
     }

@@ -85,14 +85,16 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
     public void tick() {
         List<ShardReplica> replicas = isInUse(replication.control()) ? replication.replicas() : List.of();
         relays.keySet().retainAll(new HashSet<>(replicas));
-        replicas.stream().filter(ShardReplica::isLeader).forEach(replica -> relay(replica)
-                .schedule(threads));
+        replicas.stream()
+                .filter(ShardReplica::isLeader)
+                .forEach(replica -> relay(replica).schedule(threads));
     }
 
     @Override
     public void proposeLetters(ProposeLettersRequest request, StreamObserver<ProposeLettersResponse> caller) {
-        Reply.async(caller, () -> commands.proposeHere(request)
-                .thenApply(applied -> ProposeLettersResponse.getDefaultInstance()));
+        Reply.async(
+                caller,
+                () -> commands.proposeHere(request).thenApply(applied -> ProposeLettersResponse.getDefaultInstance()));
     }
 
     @Override

@@ -103,10 +103,11 @@ record RouteUpkeep(Pass pass) {
     }
 
     private Stream<LetterWatch> watches(IndexedLetter row) {
-        return row.getLineage().getOriginsList().stream().map(origin -> LetterWatch.newBuilder()
-                .setOrigin(origin)
-                .setLetter(row.getLetter())
-                .setLetterGeneration(pass.own().getGeneration())
-                .build());
+        return row.getLineage().getOriginsList().stream()
+                .map(origin -> LetterWatch.newBuilder()
+                        .setOrigin(origin)
+                        .setLetter(row.getLetter())
+                        .setLetterGeneration(pass.own().getGeneration())
+                        .build());
     }
 }

@@ -79,10 +79,11 @@ public final class LocalShards {
     }
 
     private static CompletableFuture<InspectShardResponse> end(ShardReplica replica) {
-        return replica.confirmRead().thenApply(confirmed -> InspectShardResponse.newBuilder()
-                .setEpoch(replica.scanner().end().epoch())
-                .setEndIndex(replica.report().appliedIndex())
-                .build());
+        return replica.confirmRead()
+                .thenApply(confirmed -> InspectShardResponse.newBuilder()
+                        .setEpoch(replica.scanner().end().epoch())
+                        .setEndIndex(replica.report().appliedIndex())
+                        .build());
     }
 
     private static CompletableFuture<InspectShardResponse> statuses(ShardReplica replica, InspectShardRequest request) {

@@ -36,14 +36,13 @@ record Outcome(Kind kind, String reason, long retryAfterMillis) {
             return new Outcome(Kind.UNAVAILABLE, ((BackendClient.Failure) result).reason(), 0);
         }
         int status = response.status();
-        Kind kind =
-                switch (status) {
-                    case 410 -> Kind.GONE;
-                    case 413 -> Kind.TOO_LARGE;
-                    case 429 -> Kind.THROTTLED;
-                    case 502, 503, 504 -> Kind.UNAVAILABLE;
-                    default -> status / 100 == 2 ? Kind.DELIVERED : Kind.REFUSED;
-                };
+        Kind kind = switch (status) {
+            case 410 -> Kind.GONE;
+            case 413 -> Kind.TOO_LARGE;
+            case 429 -> Kind.THROTTLED;
+            case 502, 503, 504 -> Kind.UNAVAILABLE;
+            default -> status / 100 == 2 ? Kind.DELIVERED : Kind.REFUSED;
+        };
         long retryAfterMillis = Optional.ofNullable(response.headers().get("Retry-After"))
                 .map(value -> parseRetryAfter(value.strip(), nowMillis))
                 .orElse(0L);

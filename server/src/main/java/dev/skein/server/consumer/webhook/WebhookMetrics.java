@@ -17,13 +17,12 @@ final class WebhookMetrics {
 
     WebhookMetrics(MetricRegistry registry, String group) {
         for (Outcome.Kind kind : Outcome.Kind.values()) {
-            String outcome =
-                    switch (kind) {
-                        case DELIVERED -> "delivered";
-                        case REFUSED, TOO_LARGE -> "refused";
-                        case UNAVAILABLE, THROTTLED -> "unavailable";
-                        case GONE -> "gone";
-                    };
+            String outcome = switch (kind) {
+                case DELIVERED -> "delivered";
+                case REFUSED, TOO_LARGE -> "refused";
+                case UNAVAILABLE, THROTTLED -> "unavailable";
+                case GONE -> "gone";
+            };
             requests.put(kind, registry.meter("webhook.requests{outcome=" + outcome + ",group=" + group + "}"));
         }
         messages = registry.meter("webhook.messages{group=" + group + "}");

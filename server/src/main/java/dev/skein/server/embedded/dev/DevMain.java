@@ -237,8 +237,7 @@ public final class DevMain implements Callable<Integer> {
                 %5$s  skein publish room hello
                   skein subscribe room --last 10
 
-                Press Ctrl-C to stop."""
-                .formatted(
+                Press Ctrl-C to stop.""".formatted(
                         shown(node.client()),
                         shown(node.gateway()),
                         shown(node.metrics()),

@@ -31,8 +31,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
     private static final String HOST = "127.0.0.1";
 
     /** A directory below feature level 5 is identified by this cluster part, so it must not change. */
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             cluster:
               name: dev
               regions: [local]
@@ -48,8 +47,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
               dataDirectory: %s
             """;
 
-    private static final String ACCESS =
-            """
+    private static final String ACCESS = """
               access:
                 tokens: {secret: %1$s, audience: skein, holders: %2$s}
                 apiKeys: [{name: dev, key: %1$s, clientPort: true}]

@@ -47,10 +47,15 @@ record ApiDeletions(EdgeParts parts) {
         if (!request.getNotice().isEmpty()) {
             deletion.getNoticeBuilder().setPayload(request.getNotice());
         }
-        return run(caller, deletion.build(), "channel.delete", "offset=" + offset, done -> ApiDeleteResult.newBuilder()
-                .setDeleted(done.getMessages() > 0)
-                .setNoticeOffset(done.getNoticeSerial())
-                .build());
+        return run(
+                caller,
+                deletion.build(),
+                "channel.delete",
+                "offset=" + offset,
+                done -> ApiDeleteResult.newBuilder()
+                        .setDeleted(done.getMessages() > 0)
+                        .setNoticeOffset(done.getNoticeSerial())
+                        .build());
     }
 
     private static DeleteMessagesRequest.Builder ofChannel(String written) {

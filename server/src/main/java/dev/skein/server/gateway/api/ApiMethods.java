@@ -96,9 +96,11 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> history(Caller caller, HistoryRequest request) {
-        return approved(caller, request.getChannel(), caller::mayRead, () -> new Histories(parts, Requester.of(caller))
-                .read(request)
-                .thenApply(this::history));
+        return approved(
+                caller,
+                request.getChannel(),
+                caller::mayRead,
+                () -> new Histories(parts, Requester.of(caller)).read(request).thenApply(this::history));
     }
 
     /** Over gRPC, the caller may be a user, about whom the subscribe hook has a say. */
@@ -121,9 +123,10 @@ final class ApiMethods {
 
     CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {
         PartialRead<Error> read = new PartialRead<>(request.getChannelsList());
-        return read(new ChangeRights(caller).mayCount(read, request.getUser()), () -> new FoldedHistories(
-                        parts, Requester.of(caller))
-                .unread(read, Refusal::of, request.getLocal(), request.getUser()));
+        return read(
+                new ChangeRights(caller).mayCount(read, request.getUser()),
+                () -> new FoldedHistories(parts, Requester.of(caller))
+                        .unread(read, Refusal::of, request.getLocal(), request.getUser()));
     }
 
     CompletableFuture<ApiAnswer> room(Caller caller, ApiRoomRequest request) {
@@ -133,8 +136,9 @@ final class ApiMethods {
         } catch (IllegalArgumentException invalid) {
             return ApiAnswer.badRequest(String.valueOf(invalid.getMessage()));
         }
-        return read(new ChangeRights(caller).mayRead(List.of(channel), request.getUser()), () -> rooms(caller)
-                .describe(request, request.getUser()));
+        return read(
+                new ChangeRights(caller).mayRead(List.of(channel), request.getUser()),
+                () -> rooms(caller).describe(request, request.getUser()));
     }
 
     CompletableFuture<ApiAnswer> participants(Caller caller, ApiParticipantsRequest request) {
@@ -146,9 +150,11 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> rooms(Caller caller, ApiRoomsRequest request) {
-        return read(new ChangeRights(caller).mayList(request.getNamespace(), request.getUser()), () -> rooms(caller)
-                .list(request, request.getUser())
-                .thenApply(page -> RoomMethods.written(page, caller)));
+        return read(
+                new ChangeRights(caller).mayList(request.getNamespace(), request.getUser()),
+                () -> rooms(caller)
+                        .list(request, request.getUser())
+                        .thenApply(page -> RoomMethods.written(page, caller)));
     }
 
     private RoomMethods rooms(Caller caller) {
@@ -170,19 +176,27 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> presence(Caller caller, PresenceRequest request) {
-        return approved(caller, request.getChannel(), caller::mayAsk, () -> new MemberReads(parts, Requester.of(caller))
-                .members(request.getChannel(), codec)
-                .thenApply(answer -> answer.hasError()
-                        ? new ApiAnswer.Refused(answer.getError())
-                        : new ApiAnswer.Result(answer.getPresence())));
+        return approved(
+                caller,
+                request.getChannel(),
+                caller::mayAsk,
+                () -> new MemberReads(parts, Requester.of(caller))
+                        .members(request.getChannel(), codec)
+                        .thenApply(answer -> answer.hasError()
+                                ? new ApiAnswer.Refused(answer.getError())
+                                : new ApiAnswer.Result(answer.getPresence())));
     }
 
     CompletableFuture<ApiAnswer> presenceStats(Caller caller, PresenceStatsRequest request) {
-        return approved(caller, request.getChannel(), caller::mayAsk, () -> new MemberReads(parts, Requester.of(caller))
-                .counts(request.getChannel())
-                .thenApply(answer -> answer.hasError()
-                        ? new ApiAnswer.Refused(answer.getError())
-                        : new ApiAnswer.Result(answer.getPresenceStats())));
+        return approved(
+                caller,
+                request.getChannel(),
+                caller::mayAsk,
+                () -> new MemberReads(parts, Requester.of(caller))
+                        .counts(request.getChannel())
+                        .thenApply(answer -> answer.hasError()
+                                ? new ApiAnswer.Refused(answer.getError())
+                                : new ApiAnswer.Result(answer.getPresenceStats())));
     }
 
     private ApiAnswer history(Histories.Answer answer) {

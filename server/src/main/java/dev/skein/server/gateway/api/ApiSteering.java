@@ -152,8 +152,10 @@ final class ApiSteering {
                 .build();
         return steering.describe(asked).thenApply(all -> {
             Map<String, Integer> clients = new TreeMap<>();
-            all.byNode().values().forEach(edge -> edge.getChannelsList()
-                    .forEach(each -> clients.merge(each.getName(), each.getSessions(), Integer::sum)));
+            all.byNode()
+                    .values()
+                    .forEach(edge -> edge.getChannelsList()
+                            .forEach(each -> clients.merge(each.getName(), each.getSessions(), Integer::sum)));
             if (all.byNode().values().stream().anyMatch(edge -> edge.getCut())) {
                 return new ApiAnswer.Refused(Refusal.BAD_REQUEST.error("pattern: matches more than "
                         + EdgeLimits.CHANNELS_TOLD_MAX + " channels on one node (expected: a narrower pattern)"));

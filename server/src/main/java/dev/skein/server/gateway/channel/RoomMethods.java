@@ -65,10 +65,11 @@ public record RoomMethods(EdgeParts parts, Requester requester) {
                 .setAfter(request.getAfter())
                 .setLimit(request.getLimit())
                 .build();
-        return reads().reactions(page, EdgeLimits.HISTORY_MAX).thenApply(found -> ApiReactionsResult.newBuilder()
-                .addAllUsers(found.getUsersList())
-                .setNext(found.getNext())
-                .build());
+        return reads().reactions(page, EdgeLimits.HISTORY_MAX)
+                .thenApply(found -> ApiReactionsResult.newBuilder()
+                        .addAllUsers(found.getUsersList())
+                        .setNext(found.getNext())
+                        .build());
     }
 
     /** Pass the page to {@link #written}. */

@@ -21,8 +21,9 @@ final class UserQueues {
         Key key = new Key(user, Math.floorMod(number, HookLimits.CLIENT_IN_FLIGHT_MAX));
         CompletableFuture<HookOutcome> outcome = new CompletableFuture<>();
         CompletableFuture<Void> queued = new CompletableFuture<>();
-        CompletableFuture<Void> ended =
-                tails.compute(key, (same, tail) -> (tail == null ? queued : CompletableFuture.allOf(tail, queued))
+        CompletableFuture<Void> ended = tails.compute(
+                key,
+                (same, tail) -> (tail == null ? queued : CompletableFuture.allOf(tail, queued))
                         .thenCompose(turn ->
                                 outcome.isDone() ? queued : request.get().thenAccept(outcome::complete)));
         ended.whenComplete((done, failure) -> tails.remove(key, ended));

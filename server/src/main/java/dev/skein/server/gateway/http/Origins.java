@@ -21,8 +21,9 @@ public final class Origins {
 
     public boolean allow(@Nullable String origin) {
         return origin == null
-                || allowed.stream().anyMatch(pattern -> pattern.matcher(origin.toLowerCase(Locale.ROOT))
-                        .matches());
+                || allowed.stream()
+                        .anyMatch(pattern ->
+                                pattern.matcher(origin.toLowerCase(Locale.ROOT)).matches());
     }
 
     private static Pattern pattern(String text) {

@@ -162,10 +162,11 @@ public final class ApiChanges {
                             : ApiAppend.newBuilder()
                                     .setB64Data(Base64.getEncoder().encodeToString(data)));
         }
-        message.getReactionsList().forEach(total -> folded.addReactionsBuilder()
-                .setReaction(total.getReaction())
-                .setCount(total.getCount())
-                .setOwn(total.getOwn()));
+        message.getReactionsList()
+                .forEach(total -> folded.addReactionsBuilder()
+                        .setReaction(total.getReaction())
+                        .setCount(total.getCount())
+                        .setOwn(total.getOwn()));
         return folded.build();
     }
 }

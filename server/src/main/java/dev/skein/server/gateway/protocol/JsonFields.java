@@ -259,14 +259,13 @@ public final class JsonFields {
     }
 
     private static String expected(FieldDescriptor field) {
-        String one =
-                switch (field.getJavaType()) {
-                    case STRING -> "a string";
-                    case BOOLEAN -> "true or false";
-                    case INT -> "a 32-bit integer";
-                    case LONG -> "an integer";
-                    default -> "an object";
-                };
+        String one = switch (field.getJavaType()) {
+            case STRING -> "a string";
+            case BOOLEAN -> "true or false";
+            case INT -> "a 32-bit integer";
+            case LONG -> "an integer";
+            default -> "an object";
+        };
         return field.isRepeated() && !field.isMapField() ? "an array in which each element is " + one : one;
     }
 

@@ -45,20 +45,24 @@ public final class SummaryPushes {
                 .setTotalsOffset(summary.getTotalsSerial())
                 .setViewers(summary.getViewers())
                 .setOutdated(summary.getOutdated());
-        summary.getRemovedList().forEach(gap -> written.addRemovedBuilder()
-                .setFirst(gap.getFirstSerial())
-                .setLast(gap.getLastSerial()));
-        summary.getTotalsList().forEach(totals -> written.addTotalsBuilder()
-                .setOffset(totals.getSerial())
-                .putAllReactions(totals.getReactionsMap()));
-        summary.getExpiriesList().forEach(expiry -> written.addExpiriesBuilder()
-                .setOffset(expiry.getSerial())
-                .setExpiresInMs(expiry.getExpiresInMs()));
+        summary.getRemovedList()
+                .forEach(gap -> written.addRemovedBuilder()
+                        .setFirst(gap.getFirstSerial())
+                        .setLast(gap.getLastSerial()));
+        summary.getTotalsList()
+                .forEach(totals -> written.addTotalsBuilder()
+                        .setOffset(totals.getSerial())
+                        .putAllReactions(totals.getReactionsMap()));
+        summary.getExpiriesList()
+                .forEach(expiry -> written.addExpiriesBuilder()
+                        .setOffset(expiry.getSerial())
+                        .setExpiresInMs(expiry.getExpiresInMs()));
         summary.getOwnList().forEach(own -> written.addOwn(written(own)));
-        summary.getRoomEventsList().forEach(event -> written.addRoomEventsBuilder()
-                .setOffset(event.getSerial())
-                .setAuthor(event.getAuthor())
-                .setRoom(ApiRoomChanges.written(event.getChange())));
+        summary.getRoomEventsList()
+                .forEach(event -> written.addRoomEventsBuilder()
+                        .setOffset(event.getSerial())
+                        .setAuthor(event.getAuthor())
+                        .setRoom(ApiRoomChanges.written(event.getChange())));
         return written.setMoreRoomEvents(summary.getMoreRoomEvents());
     }
 

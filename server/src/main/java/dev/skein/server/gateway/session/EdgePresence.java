@@ -277,9 +277,10 @@ final class EdgePresence {
         return place == null
                 ? null
                 : ChannelRules.of(parts.shards(), channel)
-                        .refusal(session.credential().caller(), Permission.PERMISSION_PRESENCE, () -> session.client()
-                                .subscriptions()
-                                .follows(channel));
+                        .refusal(
+                                session.credential().caller(),
+                                Permission.PERMISSION_PRESENCE,
+                                () -> session.client().subscriptions().follows(channel));
     }
 
     /** Forgets everything; those subscriptions that aren't over are. */

@@ -234,10 +234,12 @@ final class PublishLine {
         if (definite && count > 1) {
             oneByOne = count;
         } else {
-            answer(count, request -> Reply.newBuilder()
-                    .setId(request.commandId())
-                    .setError(error)
-                    .build());
+            answer(
+                    count,
+                    request -> Reply.newBuilder()
+                            .setId(request.commandId())
+                            .setError(error)
+                            .build());
         }
     }
 

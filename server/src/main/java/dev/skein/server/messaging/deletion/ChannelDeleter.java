@@ -128,12 +128,12 @@ public final class ChannelDeleter {
         }
         return CompletableFuture.completedFuture(request)
                 .thenApply(this::check)
-                .thenCompose(
-                        channel -> reads.head(channel.shard(), channel.name().full(), true)
-                                .thenCompose(extent ->
-                                        removals.remove(channel.shard(), toLeader(request, owner, channel, extent)))
-                                .thenCompose(result ->
-                                        awaitNearest(request, channel).thenApply(seen -> response(channel, result))))
+                .thenCompose(channel -> reads.head(
+                                channel.shard(), channel.name().full(), true)
+                        .thenCompose(
+                                extent -> removals.remove(channel.shard(), toLeader(request, owner, channel, extent)))
+                        .thenCompose(
+                                result -> awaitNearest(request, channel).thenApply(seen -> response(channel, result))))
                 .whenComplete((response, failure) -> inFlight.release());
     }
 

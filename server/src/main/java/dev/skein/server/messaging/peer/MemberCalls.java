@@ -115,12 +115,11 @@ final class MemberCalls {
     }
 
     private static MemberEvent event(PresenceEvent event) {
-        MemberEvent.Kind kind =
-                switch (event.kind()) {
-                    case JOINED -> MemberEvent.Kind.KIND_JOINED;
-                    case LEFT -> MemberEvent.Kind.KIND_LEFT;
-                    case UPDATED -> MemberEvent.Kind.KIND_UPDATED;
-                };
+        MemberEvent.Kind kind = switch (event.kind()) {
+            case JOINED -> MemberEvent.Kind.KIND_JOINED;
+            case LEFT -> MemberEvent.Kind.KIND_LEFT;
+            case UPDATED -> MemberEvent.Kind.KIND_UPDATED;
+        };
         return MemberEvent.newBuilder()
                 .setKind(kind)
                 .setMember(member(event.member()))

@@ -22,8 +22,7 @@ public final class EmojiSpelling {
     private static final int LAST_SKIN_TONE = 0x1F3FF;
 
     /** Beyond ASCII, the code points with the Unicode property Emoji and without Emoji_Presentation. */
-    private static final BitSet TEXT_BY_DEFAULT = parse(
-            """
+    private static final BitSet TEXT_BY_DEFAULT = parse("""
             A9 AE 203C 2049 2122 2139 2194-2199 21A9-21AA 2328 23CF 23ED-23EF 23F1-23F2 23F8-23FA 24C2 25AA-25AB 25B6
             25C0 25FB-25FC 2600-2604 260E 2611 2618 261D 2620 2622-2623 2626 262A 262E-262F 2638-263A 2640 2642
             265F-2660 2663 2665-2666 2668 267B 267E 2692 2694-2697 2699 269B-269C 26A0 26A7 26B0-26B1 26C8 26CF 26D1

@@ -116,8 +116,10 @@ public final class NodeProposals implements Proposals, AutoCloseable {
             return;
         }
         inquiries.put(shard, now);
-        askable(shard).forEach(node -> channels.to(node)
-                .ifPresent(channel -> link(node, channel).inquire(shard, outcome -> heard(shard, node, outcome))));
+        askable(shard)
+                .forEach(node -> channels.to(node)
+                        .ifPresent(
+                                channel -> link(node, channel).inquire(shard, outcome -> heard(shard, node, outcome))));
     }
 
     /** What the leaders on this node receive, from its own sessions and from other nodes. */

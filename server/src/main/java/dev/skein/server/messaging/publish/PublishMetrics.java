@@ -40,8 +40,10 @@ public final class PublishMetrics {
         done(publish, nowNanos - trace.receivedNanos, outcome);
         trace.recordIfSlow(publish, outcome, nowNanos);
         if (sampler.picks(nowNanos)) {
-            trace.forEachStage(outcome, nowNanos, (stage, nanos) -> Objects.requireNonNull(stages.get(stage))
-                    .update(nanos, TimeUnit.NANOSECONDS));
+            trace.forEachStage(
+                    outcome,
+                    nowNanos,
+                    (stage, nanos) -> Objects.requireNonNull(stages.get(stage)).update(nanos, TimeUnit.NANOSECONDS));
         }
     }
 

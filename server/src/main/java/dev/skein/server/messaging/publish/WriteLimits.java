@@ -70,7 +70,8 @@ public final class WriteLimits {
      * @param publish what to propose; null if it is refused at once
      * @param refusal what the user is told unless the shard recognises a retry; null if it is within the limits
      */
-    record Decision(@Nullable CheckedPublish publish, @Nullable Error refusal) {}
+    record Decision(
+            @Nullable CheckedPublish publish, @Nullable Error refusal) {}
 
     public WriteLimits(ShardMap shards, TimeSource time) {
         this.shards = shards;

@@ -128,9 +128,11 @@ record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requ
                 byShard.keySet(),
                 shard -> ReadRoomsRequest.newBuilder()
                         .setListed(ListedQuery.newBuilder().addAllChannels(byShard.get(shard))),
-                response -> Lists.transform(response.getListedList(), room -> room.toBuilder()
-                        .setJson(namespace.requiresJson())
-                        .build()));
+                response -> Lists.transform(
+                        response.getListedList(),
+                        room -> room.toBuilder()
+                                .setJson(namespace.requiresJson())
+                                .build()));
     }
 
     /** Fails only if every shard that was asked does. */

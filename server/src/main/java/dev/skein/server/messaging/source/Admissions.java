@@ -30,17 +30,20 @@ public final class Admissions {
 
     public Admissions(ShardMap shards, RoomSource source, TimeSource time) {
         this.shards = shards;
-        this.reads = new SharedReads<>(source.loops(), time, (room, users, all) -> source.read(
-                        room.shard,
-                        ReadRoomsRequest.newBuilder()
-                                .setConfirm(room.confirm)
-                                .setAdmission(AdmissionQuery.newBuilder()
-                                        .setChannel(room.channel)
-                                        .addAllUsers(users)),
-                        all)
-                .thenApply(read -> Lists.transform(
-                        read.getFirstSerialsList(),
-                        first -> new Admission(read.getEpoch(), first, read.getLastSerial()))));
+        this.reads = new SharedReads<>(
+                source.loops(),
+                time,
+                (room, users, all) -> source.read(
+                                room.shard,
+                                ReadRoomsRequest.newBuilder()
+                                        .setConfirm(room.confirm)
+                                        .setAdmission(AdmissionQuery.newBuilder()
+                                                .setChannel(room.channel)
+                                                .addAllUsers(users)),
+                                all)
+                        .thenApply(read -> Lists.transform(
+                                read.getFirstSerialsList(),
+                                first -> new Admission(read.getEpoch(), first, read.getLastSerial()))));
     }
 
     /** Whether a client needs an admission in a shard. A namespace that was just deleted may have had participants. */

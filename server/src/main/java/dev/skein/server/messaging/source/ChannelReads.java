@@ -47,13 +47,21 @@ public final class ChannelReads {
         this.sources = sources;
         this.peers = peers;
         this.admissions = admissions;
-        heads = SharedReads.ofEqualResults(loops, time, (head, all) -> onBehalfOf(all)
-                .start(head.shard, source -> source.head(head.channel, head.linearizable)));
-        pages = SharedReads.ofEqualResults(loops, time, (page, all) -> onBehalfOf(all)
-                .start(page.shard, source -> source.read(page.query, page.linearizable)));
-        confirmations = new SharedReads<>(loops, time, (wanted, replicas, all) -> Iterables.getLast(replicas)
-                .confirm(wanted.channel)
-                .thenApply(confirmed -> Collections.nCopies(replicas.size(), true)));
+        heads = SharedReads.ofEqualResults(
+                loops,
+                time,
+                (head, all) ->
+                        onBehalfOf(all).start(head.shard, source -> source.head(head.channel, head.linearizable)));
+        pages = SharedReads.ofEqualResults(
+                loops,
+                time,
+                (page, all) -> onBehalfOf(all).start(page.shard, source -> source.read(page.query, page.linearizable)));
+        confirmations = new SharedReads<>(
+                loops,
+                time,
+                (wanted, replicas, all) -> Iterables.getLast(replicas)
+                        .confirm(wanted.channel)
+                        .thenApply(confirmed -> Collections.nCopies(replicas.size(), true)));
     }
 
     private ChannelReads(ChannelReads ofNode, Requester client) {

@@ -207,12 +207,15 @@ public final class FoldedReads {
                 .setLocal(local)
                 .setUser(user)
                 .build();
-        return unread(request).thenApply(counted -> CountUnreadResponse.newBuilder()
-                .addAllCounts(read.merge(counted.getCountsList(), (channel, error) -> UnreadCount.newBuilder()
-                        .setChannel(channel)
-                        .setError(error)
-                        .build()))
-                .build());
+        return unread(request)
+                .thenApply(counted -> CountUnreadResponse.newBuilder()
+                        .addAllCounts(read.merge(
+                                counted.getCountsList(),
+                                (channel, error) -> UnreadCount.newBuilder()
+                                        .setChannel(channel)
+                                        .setError(error)
+                                        .build()))
+                        .build());
     }
 
     private @Nullable Error problem(String written) {

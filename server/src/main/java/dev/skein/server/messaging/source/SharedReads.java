@@ -81,8 +81,11 @@ final class SharedReads<K, A, R> {
     /** For reads whose result is the same for every caller. */
     static <K, R> SharedReads<K, K, R> ofEqualResults(
             Loops loops, TimeSource time, BiFunction<K, Requester, CompletableFuture<R>> read) {
-        return new SharedReads<>(loops, time, (key, all, requester) -> read.apply(key, requester)
-                .thenApply(result -> Collections.nCopies(all.size(), result)));
+        return new SharedReads<>(
+                loops,
+                time,
+                (key, all, requester) ->
+                        read.apply(key, requester).thenApply(result -> Collections.nCopies(all.size(), result)));
     }
 
     CompletableFuture<R> read(K key, A argument, Requester requester) {

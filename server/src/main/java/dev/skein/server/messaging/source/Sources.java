@@ -46,8 +46,9 @@ public final class Sources implements AutoCloseable {
 
     /** The best source of a shard. */
     public Optional<ChannelSource> nearest(ShardId shard) {
-        return order.nearest(shard).flatMap(node -> at(node, shard)).or(() -> of(shard).stream()
-                .findFirst());
+        return order.nearest(shard)
+                .flatMap(node -> at(node, shard))
+                .or(() -> of(shard).stream().findFirst());
     }
 
     /** All sources of a shard, in the {@link ReplicaOrder}. */
@@ -59,8 +60,9 @@ public final class Sources implements AutoCloseable {
     public List<ChannelSource> toFollow(ShardId shard) {
         List<NodeId> nodes = order.toFollow(shard);
         // Any of them may be needed after a failure, which should not have to wait for a handshake.
-        nodes.stream().filter(node -> !node.equals(self)).forEach(node -> follows.to(node)
-                .ifPresent(channel -> channel.getState(true)));
+        nodes.stream()
+                .filter(node -> !node.equals(self))
+                .forEach(node -> follows.to(node).ifPresent(channel -> channel.getState(true)));
         return at(nodes, shard);
     }
 

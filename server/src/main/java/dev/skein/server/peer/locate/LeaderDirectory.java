@@ -63,10 +63,11 @@ public final class LeaderDirectory {
      * arrive one round trip before those that wait for the winner's first append.
      */
     public Optional<NodeId> leaderOrCandidate(ShardId shard) {
-        return leaderOf(shard).or(() -> replication
-                .replica(shard)
-                .flatMap(ShardReplica::votedFor)
-                .filter(node -> !denied(shard, node)));
+        return leaderOf(shard)
+                .or(() -> replication
+                        .replica(shard)
+                        .flatMap(ShardReplica::votedFor)
+                        .filter(node -> !denied(shard, node)));
     }
 
     /** Where to send next: the leader, or else one of the replicas in turn; empty when it is better to wait. */

@@ -105,12 +105,11 @@ final class MetricsRequest extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void probe(ChannelHandlerContext context, String path, Map<String, List<String>> query) {
-        String problem =
-                switch (path) {
-                    case "/health" -> sources.health().get();
-                    case "/ready" -> sources.readiness().get();
-                    default -> "";
-                };
+        String problem = switch (path) {
+            case "/health" -> sources.health().get();
+            case "/ready" -> sources.readiness().get();
+            default -> "";
+        };
         if (path.equals("/safe-to-stop") && sources.rollout().isEmpty() && !query.containsKey("node")) {
             // A node that still looks for its cluster runs no replica.
             respond(context, Response.OK);
@@ -120,12 +119,14 @@ final class MetricsRequest extends SimpleChannelInboundHandler<HttpObject> {
                     rollout -> rollout.safeToStop(
                             query.getOrDefault("node", List.of()).stream().findFirst()));
         } else if (path.equals("/ready") && problem.isEmpty() && query.containsKey("require")) {
-            ask(context, rollout -> query.getOrDefault("require", List.of()).stream()
-                    .flatMap(list -> Stream.of(list.split(",", -1)))
-                    .map(rollout::meets)
-                    .filter(response -> !response.equals(Response.OK))
-                    .findFirst()
-                    .orElse(Response.OK));
+            ask(
+                    context,
+                    rollout -> query.getOrDefault("require", List.of()).stream()
+                            .flatMap(list -> Stream.of(list.split(",", -1)))
+                            .map(rollout::meets)
+                            .filter(response -> !response.equals(Response.OK))
+                            .findFirst()
+                            .orElse(Response.OK));
         } else {
             respond(context, Response.of(problem));
         }

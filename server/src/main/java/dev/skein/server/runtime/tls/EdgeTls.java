@@ -50,9 +50,10 @@ public final class EdgeTls implements AutoCloseable {
     public static EdgeTls start(EdgeConfig.Tls config, TimeSource time, MetricRegistry metrics)
             throws CredentialsException {
         ReloadingCredentials credentials = check(config, time);
-        metrics.registerGauge("edge.certificate.seconds_left", () -> Duration.between(
-                        Instant.ofEpochMilli(time.wallMillis()), credentials.expires())
-                .toSeconds());
+        metrics.registerGauge(
+                "edge.certificate.seconds_left",
+                () -> Duration.between(Instant.ofEpochMilli(time.wallMillis()), credentials.expires())
+                        .toSeconds());
         return new EdgeTls(
                 context(credentials, config.allowsTls12()),
                 new CredentialWatch(credentials, "edge", config.reload(), time),

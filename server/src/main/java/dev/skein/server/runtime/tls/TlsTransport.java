@@ -53,9 +53,10 @@ public final class TlsTransport implements NodeTransport {
             TransportConfig.Tls config, PeerIdentity self, PeerRules rules, TimeSource time, MetricRegistry metrics)
             throws CredentialsException {
         ReloadingCredentials credentials = check(config, self, time);
-        metrics.registerGauge("tls.certificate.seconds_left", () -> Duration.between(
-                        Instant.ofEpochMilli(time.wallMillis()), credentials.expires())
-                .toSeconds());
+        metrics.registerGauge(
+                "tls.certificate.seconds_left",
+                () -> Duration.between(Instant.ofEpochMilli(time.wallMillis()), credentials.expires())
+                        .toSeconds());
         CredentialWatch watch = new CredentialWatch(credentials, self.name(), config.reload(), time);
         return new TlsTransport(config, credentials, rules, watch, new RefusalLog(time, metrics));
     }

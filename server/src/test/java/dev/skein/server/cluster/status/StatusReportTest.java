@@ -162,10 +162,12 @@ class StatusReportTest {
     @Test
     void aNodeThatFetchesOlderEntriesShowsItsProgress() {
         assertFalse(node("ap-a").hasCatchUp());
-        records.get("ap-a").getReplicasBuilderList().forEach(replica -> replica.setIncomplete(true)
-                .setEntriesMissing(70)
-                .setFetchBytesPerSecond(900)
-                .setFetchSource("eu-a"));
+        records.get("ap-a")
+                .getReplicasBuilderList()
+                .forEach(replica -> replica.setIncomplete(true)
+                        .setEntriesMissing(70)
+                        .setFetchBytesPerSecond(900)
+                        .setFetchSource("eu-a"));
 
         int shards = records.get("ap-a").getReplicasCount();
         assertEquals(70L * shards, node("ap-a").getCatchUp().getEntriesMissing());

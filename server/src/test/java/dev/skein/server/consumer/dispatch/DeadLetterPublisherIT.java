@@ -99,8 +99,9 @@ class DeadLetterPublisherIT {
     }
 
     private static Map<String, String> headers(MessageBody body) {
-        return body.getHeadersList().stream().collect(Collectors.toMap(Header::getKey, header -> header.getValue()
-                .toStringUtf8()));
+        return body.getHeadersList().stream()
+                .collect(Collectors.toMap(
+                        Header::getKey, header -> header.getValue().toStringUtf8()));
     }
 
     private static MessageBody.Builder body(int bytes) {

@@ -40,8 +40,7 @@ class BatchTest {
 
         Batch batch = batch(GROUP, 7, text, binary, gap);
 
-        assertEquals(
-                """
+        assertEquals("""
                 {"type":"skein.messages","timestamp":"1970-01-01T00:00:02Z","data":{"group":"push","messages":[
                 {"type":"message","id":"ID","channel":"chat:a","epoch":7,"epochString":"7","serial":1,"shardSerial":0,
                 "time":"1970-01-01T00:00:01Z","messageId":"m1","key":"k","headers":{"h":"v"},"text":"\\"grüße\\"\\n"},
@@ -50,9 +49,7 @@ class BatchTest {
                 "headerList":[{"key":"h","text":null,"base64":"/wA="}],"text":null,"base64":"/wA="},
                 {"type":"gap","id":"ID","channel":"chat:b","epoch":7,"epochString":"7","firstSerial":3,"lastSerial":9,
                 "cause":"RETENTION"}]}}
-                """
-                        .replace("\n", ""),
-                new String(batch.body(), UTF_8).replaceAll("msg_[0-9a-f]{32}", "ID"));
+                """.replace("\n", ""), new String(batch.body(), UTF_8).replaceAll("msg_[0-9a-f]{32}", "ID"));
     }
 
     @Test

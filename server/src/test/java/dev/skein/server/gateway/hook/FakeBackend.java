@@ -32,8 +32,7 @@ final class FakeBackend {
 
     /** Each entry has the keys of one hook except its endpoint. */
     FakeBackend(TimeSource time, String... entries) {
-        StringBuilder yaml = new StringBuilder(
-                """
+        StringBuilder yaml = new StringBuilder("""
                 cluster: {name: test, seeds: ["127.0.0.1:7101"]}
                 node:
                   {id: n, role: gateway, region: us, peer: "127.0.0.1:7102", client: "127.0.0.1:7202",

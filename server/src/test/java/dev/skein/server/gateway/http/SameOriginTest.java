@@ -10,10 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The headers that common reverse proxies send. */
 class SameOriginTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     true  | http://a.example:7300  | a.example:7300 | Accept            | */*
                     true  | https://a.example      | A.example      | Accept            | */*
                     true  | https://a.example      | a.example:443  | Accept            | */*

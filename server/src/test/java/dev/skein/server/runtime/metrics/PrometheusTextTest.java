@@ -24,14 +24,12 @@ class PrometheusTextTest {
         registry.registerGauge("shard.term{shard=default/1}", () -> 2);
         registry.registerGauge("shard.term{shard=default/0}", () -> 4);
 
-        assertEquals(
-                """
+        assertEquals("""
                 # HELP skein_shard_term Raft term of the local replica.
                 # TYPE skein_shard_term gauge
                 skein_shard_term{shard="default/0"} 4.0
                 skein_shard_term{shard="default/1"} 2.0
-                """,
-                page());
+                """, page());
     }
 
     @Test

@@ -53,12 +53,16 @@ final class GrpcDevice implements Device {
     @Override
     public void follow(String room) {
         if (watch == null || watch.ended().isDone()) {
-            watch = client.rooms().watch(RoomTraffic.NAMESPACE, RoomTraffic.ROOMS.size(), update -> update.rooms()
-                    .forEach(listed -> recorder.saw(
-                            origin,
-                            Way.LIST,
-                            listed.room().channel(),
-                            listed.room().position().serial())));
+            watch = client.rooms()
+                    .watch(
+                            RoomTraffic.NAMESPACE,
+                            RoomTraffic.ROOMS.size(),
+                            update -> update.rooms()
+                                    .forEach(listed -> recorder.saw(
+                                            origin,
+                                            Way.LIST,
+                                            listed.room().channel(),
+                                            listed.room().position().serial())));
         }
         if (subscribed.add(room)) {
             SubscribeOptions options = SubscribeOptions.fromSerial(positions.getOrDefault(room, 0L) + 1);

@@ -101,12 +101,11 @@ final class Moderation implements AutoCloseable {
         }
         absent.add(seat);
         Removal removal = new Removal(seat.user, System.nanoTime());
-        CompletableFuture<Receipt> sent =
-                switch (random.nextInt(3)) {
-                    case 0 -> send(moderator, seat.room, RoomChange.remove(seat.user), "");
-                    case 1 -> send(moderator, seat.room, RoomChange.ban(seat.user), "");
-                    default -> send(services.get(node), seat.room, RoomChange.leave(), seat.user);
-                };
+        CompletableFuture<Receipt> sent = switch (random.nextInt(3)) {
+            case 0 -> send(moderator, seat.room, RoomChange.remove(seat.user), "");
+            case 1 -> send(moderator, seat.room, RoomChange.ban(seat.user), "");
+            default -> send(services.get(node), seat.room, RoomChange.leave(), seat.user);
+        };
         var unused = sent.thenAccept(receipt -> {
             if (!receipt.duplicate()) {
                 removals.add(removal);
@@ -152,12 +151,11 @@ final class Moderation implements AutoCloseable {
     private LogEntry entry(Message message) {
         String author = message.author().map(Author::user).orElse("");
         RoomChange change = message.change().flatMap(Change::room).orElse(RoomChange.update());
-        Effect effect =
-                switch (change.action()) {
-                    case ADD -> Effect.ADMITS;
-                    case REMOVE, BAN, LEAVE -> Effect.EXPELS;
-                    default -> Effect.NONE;
-                };
+        Effect effect = switch (change.action()) {
+            case ADD -> Effect.ADMITS;
+            case REMOVE, BAN, LEAVE -> Effect.EXPELS;
+            default -> Effect.NONE;
+        };
         return new LogEntry(
                 message.serial(),
                 author,

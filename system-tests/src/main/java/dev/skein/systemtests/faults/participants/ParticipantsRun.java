@@ -86,12 +86,11 @@ public final class ParticipantsRun {
         Leaders leaders = new Leaders(cluster.status(true));
         Set<String> leading = leaders.leadingNodes();
         List<String> voters = leaders.voters(RoomTraffic.NAMESPACE, 0);
-        String node =
-                switch (kind) {
-                    case CUT_GATEWAY -> gateway;
-                    case CUT_LEADER, KILL_LEADER -> pickPreferring(voters, leading::contains);
-                    case CUT_FOLLOWER, MOVE_LEADERS -> pickPreferring(voters, voter -> !leading.contains(voter));
-                };
+        String node = switch (kind) {
+            case CUT_GATEWAY -> gateway;
+            case CUT_LEADER, KILL_LEADER -> pickPreferring(voters, leading::contains);
+            case CUT_FOLLOWER, MOVE_LEADERS -> pickPreferring(voters, voter -> !leading.contains(voter));
+        };
         String name = kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + node;
         progress.say(name);
 
@@ -124,10 +123,12 @@ public final class ParticipantsRun {
                 access.connect(access.cluster().state().node(node).orElseThrow(), root)) {
             for (int shard = 0; shard < RoomTraffic.SHARDS; shard++) {
                 int number = shard;
-                RoomTraffic.await(node + " leads shard " + shard, () -> operator.admin()
-                        .transferLeadership(RoomTraffic.NAMESPACE, number, node)
-                        .handle((done, failure) -> failure == null)
-                        .join());
+                RoomTraffic.await(
+                        node + " leads shard " + shard,
+                        () -> operator.admin()
+                                .transferLeadership(RoomTraffic.NAMESPACE, number, node)
+                                .handle((done, failure) -> failure == null)
+                                .join());
             }
         }
     }

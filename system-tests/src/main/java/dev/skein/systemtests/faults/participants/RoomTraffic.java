@@ -123,8 +123,10 @@ public final class RoomTraffic implements AutoCloseable {
         }
         readers.forEach(Reader::close);
         List<Observation> observations = List.copyOf(recorder.observations);
-        await("the logs are complete", () -> moderation.logs().entrySet().stream()
-                .allMatch(log -> isComplete(log.getValue().entries(), recorder.lastSerial(log.getKey()))));
+        await(
+                "the logs are complete",
+                () -> moderation.logs().entrySet().stream()
+                        .allMatch(log -> isComplete(log.getValue().entries(), recorder.lastSerial(log.getKey()))));
         return ParticipationHolds.check(evidence(observations));
     }
 
@@ -164,10 +166,12 @@ public final class RoomTraffic implements AutoCloseable {
     }
 
     private void admitAll() throws IOException, InterruptedException {
-        await("every user is added", () -> CompletableFuture.supplyAsync(moderation::admitAll, timer)
-                .thenCompose(changes -> changes)
-                .handle((done, failure) -> failure == null)
-                .join());
+        await(
+                "every user is added",
+                () -> CompletableFuture.supplyAsync(moderation::admitAll, timer)
+                        .thenCompose(changes -> changes)
+                        .handle((done, failure) -> failure == null)
+                        .join());
     }
 
     private void every(Duration period, Runnable task) {

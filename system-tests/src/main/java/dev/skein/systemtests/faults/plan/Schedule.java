@@ -114,15 +114,14 @@ public final class Schedule {
     }
 
     private static PlannedFault fault(FaultKind kind, int begin, Random random) {
-        int length =
-                switch (kind) {
-                    case QUIET_SPELL -> QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_SPREAD);
-                    case LONG_KILL, LONG_CUT -> OUTAGE_MILLIS_MIN + random.nextInt(OUTAGE_MILLIS_SPREAD);
-                    default ->
-                        Scenario.LONG_BAD_LINKS.kinds().contains(kind)
-                                ? BAD_LINK_MILLIS
-                                : LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
-                };
+        int length = switch (kind) {
+            case QUIET_SPELL -> QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_SPREAD);
+            case LONG_KILL, LONG_CUT -> OUTAGE_MILLIS_MIN + random.nextInt(OUTAGE_MILLIS_SPREAD);
+            default ->
+                Scenario.LONG_BAD_LINKS.kinds().contains(kind)
+                        ? BAD_LINK_MILLIS
+                        : LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
+        };
         return new PlannedFault(kind, begin, length, random.nextLong());
     }
 

@@ -194,8 +194,9 @@ final class Clients implements AutoCloseable {
     }
 
     private Stream<Seen> messagesOf(String channel) {
-        return receipts().stream().map(Acknowledged::message).filter(seen -> seen.channel()
-                .equals(channel));
+        return receipts().stream()
+                .map(Acknowledged::message)
+                .filter(seen -> seen.channel().equals(channel));
     }
 
     private List<Seen> history(String channel) {

@@ -30,10 +30,11 @@ public final class FaultPicture {
                 run.history(),
                 run.startNanos(),
                 run.endNanos());
-        run.troubles().forEach(trouble -> run.plan()
-                .regions()
-                .forEach(
-                        region -> timeline.band(region, trouble.beginNanos(), trouble.healedNanos(), "#f4b8b0", 0.35)));
+        run.troubles()
+                .forEach(trouble -> run.plan()
+                        .regions()
+                        .forEach(region ->
+                                timeline.band(region, trouble.beginNanos(), trouble.healedNanos(), "#f4b8b0", 0.35)));
         run.plan()
                 .regions()
                 .forEach(region -> timeline.caption(region, "shaded: from a round's first fault to its repair"));

@@ -153,20 +153,13 @@ public final class Nodes implements AutoCloseable {
                 ? "role: gateway"
                 : "dataDirectory: %s, logSegmentBytes: 4MiB, webhooks: {allow: ['%s']}"
                         .formatted(quoted(node.directory()), webhookUrl);
-        String text =
-                """
+        String text = """
                 cluster: {name: model, %s}
                 node: {%s, %s, transport: plaintext, eventLoopThreads: 1, edge: {listen: '%s'},
                   access: {rootKey: %s,
                     tokens: {secret: '%s', audience: skein, holders: users, allow: ['subscribe,history,publish=*']}}}
-                """
-                        .formatted(
-                                membership,
-                                identity,
-                                role,
-                                node.gateway(),
-                                quoted(directory.resolve("root.key")),
-                                TOKEN_SECRET);
+                """.formatted(
+                membership, identity, role, node.gateway(), quoted(directory.resolve("root.key")), TOKEN_SECRET);
         return SkeinConfig.parse(text, node.id() + ".yaml");
     }
 

@@ -110,9 +110,10 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
 
     static Map<String, RoomView.Listed> expectedList(Model model, String namespace, String user) {
         Map<String, RoomView.Listed> rooms = new TreeMap<>();
-        model.channels(namespace + ":").forEach(channel -> new RoomView(model.channel(channel), user)
-                .listed()
-                .ifPresent(room -> rooms.put(channel, room)));
+        model.channels(namespace + ":")
+                .forEach(channel -> new RoomView(model.channel(channel), user)
+                        .listed()
+                        .ifPresent(room -> rooms.put(channel, room)));
         return rooms;
     }
 

@@ -176,8 +176,9 @@ public final class Model {
         group.done().clear();
         if (fromLatest) {
             // Removed messages too, because a forced recovery can undo their removal.
-            channels(group.namespace() + ":").forEach(each -> group.done()
-                    .addAll(channel(each).assigned().values()));
+            channels(group.namespace() + ":")
+                    .forEach(
+                            each -> group.done().addAll(channel(each).assigned().values()));
         }
     }
 

@@ -64,8 +64,9 @@ public final class NamespaceModel {
         return identity.equals(earlier.identity)
                 && policy.equals(earlier.policy)
                 && homeOnly == earlier.homeOnly
-                && channels.entrySet().stream().allMatch(each -> each.getValue()
-                        .onlyAddsTo(Objects.requireNonNull(earlier.channels.get(each.getKey()))));
+                && channels.entrySet().stream()
+                        .allMatch(each -> each.getValue()
+                                .onlyAddsTo(Objects.requireNonNull(earlier.channels.get(each.getKey()))));
     }
 
     void takeRoomsOf(NamespaceModel newest, boolean undoRemovals) {

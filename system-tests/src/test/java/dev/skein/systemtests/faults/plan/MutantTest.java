@@ -42,8 +42,9 @@ class MutantTest {
 
     @Test
     void eachHasAScenarioThatExists() {
-        Mutant.all().forEach(mutant -> Arrays.stream(mutant.scenarios().split(","))
-                .forEach(name -> assertEquals(name, Scenario.named(name).name())));
+        Mutant.all()
+                .forEach(mutant -> Arrays.stream(mutant.scenarios().split(","))
+                        .forEach(name -> assertEquals(name, Scenario.named(name).name())));
     }
 
     @Test

@@ -51,8 +51,9 @@ public final class BackupWriter implements AutoCloseable {
                 backup.root(),
                 BackupDirectory.incrementDirectory(number),
                 identity.build(),
-                manifest -> commit(Catalog::getIncrements, catalog -> catalog.setIncrements(number)
-                        .setManifest(manifest)));
+                manifest -> commit(
+                        Catalog::getIncrements,
+                        catalog -> catalog.setIncrements(number).setManifest(manifest)));
     }
 
     /** Begins a full copy that replaces the increments up to this one. */

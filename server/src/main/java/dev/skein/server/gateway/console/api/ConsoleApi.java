@@ -58,9 +58,10 @@ public final class ConsoleApi {
             Map.entry("skip", (api, arguments, operator) -> api.groupAdmin.skip(arguments, operator)),
             Map.entry("reset", (api, arguments, operator) -> api.groupAdmin.reset(arguments, operator)),
             Map.entry("groups", (api, arguments, operator) -> api.groups.list().thenApply(GroupJson::list)),
-            Map.entry("group", (api, arguments, operator) -> api.groups
-                    .describe(arguments.requiredText("name"))
-                    .thenApply(GroupJson::details)));
+            Map.entry(
+                    "group",
+                    (api, arguments, operator) ->
+                            api.groups.describe(arguments.requiredText("name")).thenApply(GroupJson::details)));
 
     private static final int REQUESTS_MAX = 64;
     private static final int SEARCHES_MAX = 4;
@@ -163,10 +164,11 @@ public final class ConsoleApi {
     private static ObjectNode json(ChannelSearch.Page page) {
         ObjectNode json = MessageJson.object().put("next", page.next());
         ArrayNode channels = json.putArray("channels");
-        page.channels().forEach(channel -> channels.addObject()
-                .put("channel", channel.getChannel())
-                .put("firstSerial", channel.getFirstSerial())
-                .put("lastSerial", channel.getLastSerial()));
+        page.channels()
+                .forEach(channel -> channels.addObject()
+                        .put("channel", channel.getChannel())
+                        .put("firstSerial", channel.getFirstSerial())
+                        .put("lastSerial", channel.getLastSerial()));
         ArrayNode unavailable = json.putArray("unavailableShards");
         page.unavailable().forEach(unavailable::add);
         return json;

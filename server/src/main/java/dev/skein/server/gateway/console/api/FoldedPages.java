@@ -49,10 +49,11 @@ record FoldedPages(FoldedReads ofNode) {
                 .put("editor", folded.hasEditor() ? folded.getEditor() : null)
                 .put("appends", folded.getAppendsCount());
         ArrayNode reactions = row.putArray("reactions");
-        folded.getReactionsList().forEach(total -> reactions
-                .addObject()
-                .put("reaction", total.getReaction())
-                .put("count", total.getCount()));
+        folded.getReactionsList()
+                .forEach(total -> reactions
+                        .addObject()
+                        .put("reaction", total.getReaction())
+                        .put("count", total.getCount()));
         return row;
     }
 }

@@ -29,18 +29,22 @@ final class GroupJson {
                 .put("url", spec.getWebhook().getUrl())
                 .put("createdMs", description.getGroup().getCreatedMs());
         ArrayNode workers = json.putArray("workers");
-        description.getWorkersList().forEach(worker -> workers.addObject()
-                .put("name", worker.getName())
-                .put("node", worker.getNode())
-                .put("inFlight", worker.getInFlight()));
+        description
+                .getWorkersList()
+                .forEach(worker -> workers.addObject()
+                        .put("name", worker.getName())
+                        .put("node", worker.getNode())
+                        .put("inFlight", worker.getInFlight()));
         ArrayNode failing = json.putArray("failing");
-        description.getFailingList().forEach(message -> failing.addObject()
-                .put("channel", message.getChannel())
-                .put("serial", message.getSerial())
-                .put("attempts", message.getAttempts())
-                .put("retryMs", message.getRetryMs())
-                .put("reason", message.getReason())
-                .put("problem", message.getProblem()));
+        description
+                .getFailingList()
+                .forEach(message -> failing.addObject()
+                        .put("channel", message.getChannel())
+                        .put("serial", message.getSerial())
+                        .put("attempts", message.getAttempts())
+                        .put("retryMs", message.getRetryMs())
+                        .put("reason", message.getReason())
+                        .put("problem", message.getProblem()));
         ArrayNode shards = json.putArray("shards");
         description
                 .getShardsList()

@@ -112,9 +112,10 @@ final class MessageActions {
         Supplier<CompletableFuture<Receipt>> work = denied == null
                 ? () -> publish(permit, loop)
                 : () -> CompletableFuture.failedFuture(new ReplicationException(denied));
-        return audit.record(action, work).thenApply(receipt -> MessageJson.object()
-                .put("serial", receipt.getSerial())
-                .put("duplicate", receipt.getDuplicate()));
+        return audit.record(action, work)
+                .thenApply(receipt -> MessageJson.object()
+                        .put("serial", receipt.getSerial())
+                        .put("duplicate", receipt.getDuplicate()));
     }
 
     private CompletableFuture<Receipt> publish(PublishPermit permit, Loop loop) {

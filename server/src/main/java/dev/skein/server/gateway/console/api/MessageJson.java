@@ -55,10 +55,11 @@ final class MessageJson {
                 .put("id", body.getMessageId())
                 .put("key", body.getKey())
                 .put("ttlMs", body.getTtlMs());
-        Authors.of(body).ifPresent(author -> row.putObject("author")
-                .put("user", author.getUser())
-                .put("client", author.getClient())
-                .set("info", bytes(author.getConnInfo(), bytesMax / HEADER_SHARE)));
+        Authors.of(body)
+                .ifPresent(author -> row.putObject("author")
+                        .put("user", author.getUser())
+                        .put("client", author.getClient())
+                        .set("info", bytes(author.getConnInfo(), bytesMax / HEADER_SHARE)));
         if (body.hasChange()) {
             row.putObject("change")
                     .put("kind", ChangeKinds.word(body.getChange().getKind()))

@@ -49,13 +49,14 @@ final class MessageReads {
         long serial = arguments.requiredNumber("serial", 1);
         long epoch = arguments.epoch();
         ChannelQuery query = ChannelQuery.forward(channel.name().full(), serial, 1, Limits.HISTORY_PAGE_BYTES_MAX);
-        return reads.page(channel.shard(), query, true).thenApply(page -> page.messages().stream()
-                .filter(message -> message.serial() == serial
-                        && (epoch == 0 || epoch == page.extent().epoch()))
-                .findFirst()
-                .map(MessageJson::whole)
-                .orElseThrow(() -> new ReplicationException(
-                        Reason.REASON_NOT_FOUND, Checks.text("serial", serial, "that of a retained message"))));
+        return reads.page(channel.shard(), query, true)
+                .thenApply(page -> page.messages().stream()
+                        .filter(message -> message.serial() == serial
+                                && (epoch == 0 || epoch == page.extent().epoch()))
+                        .findFirst()
+                        .map(MessageJson::whole)
+                        .orElseThrow(() -> new ReplicationException(
+                                Reason.REASON_NOT_FOUND, Checks.text("serial", serial, "that of a retained message"))));
     }
 
     /** The serial of the first message at or after a time; null if there is none. */
@@ -94,11 +95,13 @@ final class MessageReads {
                             .put("users", counts.users())
                             .put("more", page.more());
                     ArrayNode members = json.putArray("members");
-                    page.members().forEach(member -> members.addObject()
-                            .put("client", member.client())
-                            .put("user", member.user())
-                            .<ObjectNode>set("info", MessageJson.bytes(member.info(), MessageJson.PREVIEW_BYTES))
-                            .set("data", MessageJson.bytes(member.channelInfo(), MessageJson.PREVIEW_BYTES)));
+                    page.members()
+                            .forEach(member -> members.addObject()
+                                    .put("client", member.client())
+                                    .put("user", member.user())
+                                    .<ObjectNode>set(
+                                            "info", MessageJson.bytes(member.info(), MessageJson.PREVIEW_BYTES))
+                                    .set("data", MessageJson.bytes(member.channelInfo(), MessageJson.PREVIEW_BYTES)));
                     return json;
                 });
     }

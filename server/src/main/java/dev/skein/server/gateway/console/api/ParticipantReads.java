@@ -51,13 +51,14 @@ record ParticipantReads(RoomReads ofNode) {
     private static ObjectNode json(ListParticipantsResponse page) {
         ObjectNode json = MessageJson.object().put("next", page.getNext().isEmpty() ? null : page.getNext());
         ArrayNode participants = json.putArray("participants");
-        page.getParticipantsList().forEach(participant -> participants
-                .addObject()
-                .put("user", participant.getUser())
-                .put("role", RoomChanges.word(participant.getRole()))
-                .put("joinedSerial", participant.getJoinedSerial())
-                .put("mutedUntilMs", participant.getMutedUntilMs())
-                .put("read", participant.getRead()));
+        page.getParticipantsList()
+                .forEach(participant -> participants
+                        .addObject()
+                        .put("user", participant.getUser())
+                        .put("role", RoomChanges.word(participant.getRole()))
+                        .put("joinedSerial", participant.getJoinedSerial())
+                        .put("mutedUntilMs", participant.getMutedUntilMs())
+                        .put("read", participant.getRead()));
         return json;
     }
 }
