@@ -52,7 +52,7 @@ public record ReceiveWindow(int bytesMin, int bytesMax) {
         // Directly before it, bytes are decrypted and decompressed, as flow control counts them.
         pipeline.addBefore(context.name(), null, new Resizer(http2.connection(), this));
         Http2Settings onlyTheConnectionLimits = new Http2Settings().initialWindowSize(bytesMax);
-        var unused = http2.encoder().writeSettings(context, onlyTheConnectionLimits, context.newPromise());
+        var _ = http2.encoder().writeSettings(context, onlyTheConnectionLimits, context.newPromise());
         return true;
     }
 

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A storage node and a gateway-only node that accept every kind of credential, and a backend for their hooks. */
+@SuppressWarnings("InlineFormatString") // the templates are long
 final class AccessCluster implements AutoCloseable {
     static final String ROOT = "apikey root.0123456789abcdef0123456789abcdef";
 

@@ -65,7 +65,7 @@ class AccessMatrixIT {
      * namespace, {@code moderate} another user's message, {@code manage} participants, and publishing ({@code inject})
      * or reading ({@code unhooked}) through a route that asks no hook.
      */
-    private enum Target {
+    enum Target {
         PUBLIC("chat:room", ORDINARY + " enter pattern inject unhooked"),
         PRIVATE("chat:$club", ""),
         LISTS_USER("chat:dm#USER,bob", ORDINARY + " enter pattern inject unhooked"),

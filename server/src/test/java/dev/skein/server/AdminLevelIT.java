@@ -53,14 +53,14 @@ class AdminLevelIT {
 
         run(recipe.withNodeOptions(""), channel -> {
             eventually(() -> assertEquals(List.of(), actions(channel)));
-            var unused = AdminGrpc.newBlockingStub(channel).deleteNamespace(DELETION);
+            var _ = AdminGrpc.newBlockingStub(channel).deleteNamespace(DELETION);
         });
 
         run(recipe, channel -> {
             assertEquals(List.of("namespace.delete"), actions(channel));
             // A change shows that the control group has replayed its log.
             var admin = AdminGrpc.newBlockingStub(channel);
-            var unused = admin.createKey(DELETING_KEY);
+            var _ = admin.createKey(DELETING_KEY);
             assertEquals(
                     0,
                     admin.listNamespaces(ListNamespacesRequest.getDefaultInstance())

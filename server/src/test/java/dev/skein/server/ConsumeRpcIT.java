@@ -127,7 +127,7 @@ class ConsumeRpcIT {
         ScriptedWorker worker = new ScriptedWorker(root).join("purged", "", 1);
         long id = worker.next().getId();
 
-        var unused = DeletionGrpc.newBlockingStub(root)
+        var _ = DeletionGrpc.newBlockingStub(root)
                 .deleteMessages(DeleteMessagesRequest.newBuilder()
                         .setChannel("chat:purged")
                         .setAll(true)
@@ -278,7 +278,7 @@ class ConsumeRpcIT {
                 .getPaused());
         assertEquals("old", payload(worker.credit(1).next()));
 
-        var unused = groups.deleteGroup(
+        var _ = groups.deleteGroup(
                 DeleteGroupRequest.newBuilder().setName("life").build());
         assertEquals(Reason.REASON_NOT_FOUND, worker.endReason());
         refused(Reason.REASON_NOT_FOUND, () -> describe("life"));
@@ -331,7 +331,7 @@ class ConsumeRpcIT {
                                 .build()));
         ScriptedWorker worker = new ScriptedWorker(limited).join("narrow", "", 1);
         worker.await(ConsumeResponse::hasJoined);
-        var unused = admin.revokeKey(
+        var _ = admin.revokeKey(
                 RevokeKeyRequest.newBuilder().setId(key.getKey().getId()).build());
 
         assertEquals(Reason.REASON_UNAUTHENTICATED, worker.endReason());
@@ -497,7 +497,7 @@ class ConsumeRpcIT {
         Delivery held = worker.next();
 
         eventually(() -> {
-            var unused = AdminGrpc.newBlockingStub(connect(NODES.get(0), ROOT))
+            var _ = AdminGrpc.newBlockingStub(connect(NODES.get(0), ROOT))
                     .drain(DrainRequest.newBuilder().setNode("gw").build());
         });
 
@@ -516,7 +516,7 @@ class ConsumeRpcIT {
     }
 
     private static void tryCreate(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
-        var unused = groups.createGroup(CreateGroupRequest.newBuilder()
+        var _ = groups.createGroup(CreateGroupRequest.newBuilder()
                 .setSpec(settings.apply(GroupSpec.newBuilder().setName(name).setChannels(channels)))
                 .build());
     }

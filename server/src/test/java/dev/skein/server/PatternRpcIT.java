@@ -209,7 +209,7 @@ class PatternRpcIT {
     @Test
     void endsWhenItsNamespaceIsDeleted() {
         Stream stream = started(GATEWAY, ROOT, pattern("doomed:*"));
-        var unused = AdminGrpc.newBlockingStub(channel(0, ROOT))
+        var _ = AdminGrpc.newBlockingStub(channel(0, ROOT))
                 .deleteNamespace(
                         DeleteNamespaceRequest.newBuilder().setName("doomed").build());
         assertEquals(Reason.REASON_UNKNOWN_NAMESPACE, stream.end());

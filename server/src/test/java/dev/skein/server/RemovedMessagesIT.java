@@ -139,7 +139,7 @@ class RemovedMessagesIT {
             publish(channel, "a", "b");
             client.messages(2, 1);
             publish(channel, "c", "d", "e");
-            var unused = DeletionGrpc.newBlockingStub(connections.get(0))
+            var _ = DeletionGrpc.newBlockingStub(connections.get(0))
                     .deleteMessages(DeleteMessagesRequest.newBuilder()
                             .setChannel(channel)
                             .setBeforeSerial(3)
@@ -221,7 +221,7 @@ class RemovedMessagesIT {
     }
 
     private static void publish(Section.Builder section) {
-        var unused = MessagingGrpc.newBlockingStub(connections.get(0))
+        var _ = MessagingGrpc.newBlockingStub(connections.get(0))
                 .publish(PublishRequest.newBuilder()
                         .setPublish(Publish.newBuilder().setSection(section).setTimeoutMs(30_000))
                         .build());

@@ -109,7 +109,7 @@ class RetentionIT {
                 .usePlaintext()
                 .build();
         try {
-            var unused = AdminGrpc.newBlockingStub(channel)
+            var _ = AdminGrpc.newBlockingStub(channel)
                     .withWaitForReady()
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
                     .alterNamespace(change.setName("default").build());

@@ -128,7 +128,7 @@ class SurveyIT {
     private static ManagedChannel channel(String address) {
         return channels.computeIfAbsent(
                 address,
-                unused -> NettyChannelBuilder.forTarget("dns:///" + address)
+                _ -> NettyChannelBuilder.forTarget("dns:///" + address)
                         .usePlaintext()
                         .build());
     }

@@ -76,7 +76,7 @@ final class ApplyCost {
     private static Finding finding(List<Double> days) {
         double baseline = days.get(BASELINE_DAY - 1);
         double steady = days.get(STEADY_DAY - 1);
-        double last = days.get(days.size() - 1);
+        double last = days.getLast();
         return new Finding(
                 Part.APPLY,
                 "processor time to apply an entry, with a new producer every 10 s",

@@ -68,7 +68,7 @@ public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame
         if (!ended) {
             ended = true;
             if (context != null) {
-                var unused = context.close();
+                var _ = context.close();
             }
             listener.ended(why);
         }
@@ -78,7 +78,7 @@ public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame
     public void userEventTriggered(ChannelHandlerContext present, Object event) {
         context = present;
         if (ended) {
-            var unused = present.close();
+            var _ = present.close();
         } else if (event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE) {
             ask("connect", "{\"name\":\"skein-js\",\"token\":\"" + token + "\"}", this::connected);
         } else if (event == ClientHandshakeStateEvent.HANDSHAKE_TIMEOUT) {
@@ -138,7 +138,7 @@ public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame
 
     private void send(String text) {
         if (context != null && !ended) {
-            var unused = context.writeAndFlush(new TextWebSocketFrame(text));
+            var _ = context.writeAndFlush(new TextWebSocketFrame(text));
         }
     }
 

@@ -51,7 +51,7 @@ public final class StampSocket extends SimpleChannelInboundHandler<WebSocketFram
     public void close() {
         Channel open = channel;
         if (open != null) {
-            var unused = open.close();
+            var _ = open.close();
         }
     }
 
@@ -87,7 +87,7 @@ public final class StampSocket extends SimpleChannelInboundHandler<WebSocketFram
 
     private static void send(ChannelHandlerContext context, String text) {
         if (!text.isEmpty()) {
-            var unused = context.writeAndFlush(new TextWebSocketFrame(text));
+            var _ = context.writeAndFlush(new TextWebSocketFrame(text));
         }
     }
 

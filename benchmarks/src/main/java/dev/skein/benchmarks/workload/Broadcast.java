@@ -71,7 +71,7 @@ final class Broadcast implements OwnWorkload {
                 EdgeDialer.GATEWAY_PATH,
                 new StampSocket.Dialect(hello, "\"subscribe\"", "{}", "{}"),
                 message -> {
-                    var unused = client.publish(channel, OutgoingMessage.of(message));
+                    var _ = client.publish(channel, OutgoingMessage.of(message));
                 },
                 () -> {
                     client.close();

@@ -74,7 +74,7 @@ final class RoomWriters implements AutoCloseable {
 
     /** Does not wait for the receipt. */
     void send(String room) {
-        var unused = client.publish(room, message());
+        var _ = client.publish(room, message());
     }
 
     /** A new message, an edit, a deletion by a change and one without, in the first room. */

@@ -40,7 +40,7 @@ record ReportFormat(RecoveryReport report, boolean dryRun) {
         report.namespaces().forEach(namespace -> lines.add(text(namespace)));
         report.notes().forEach(note -> lines.add("Note: " + note + "."));
         lines.add(summary());
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static void row(Output.Table table, String name, Group group) {

@@ -122,7 +122,7 @@ public final class RecoveryHolds {
             gone = isKept(message) ? gone : message;
         }
         if (followed.lost()) {
-            Seen last = seen.isEmpty() ? null : seen.get(seen.size() - 1);
+            Seen last = seen.isEmpty() ? null : seen.getLast();
             if (last == null || survived.contains(last.payload()) || isOfFinalEpoch(last)) {
                 positions.broken(
                         "%s of %s was told that its valid position %s is lost",
@@ -150,7 +150,7 @@ public final class RecoveryHolds {
 
     private boolean isOfFinalEpoch(Seen message) {
         List<Seen> history = history(message.channel());
-        return !history.isEmpty() && history.get(history.size() - 1).epoch() == message.epoch();
+        return !history.isEmpty() && history.getLast().epoch() == message.epoch();
     }
 
     private List<Seen> history(String channel) {

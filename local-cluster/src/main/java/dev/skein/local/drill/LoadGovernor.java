@@ -108,7 +108,7 @@ final class LoadGovernor {
     /** For one sample after the last outage: sends chat at the highest rate, or at the lowest under backpressure. */
     void hurry() throws InterruptedException {
         Load lightest = steps.get(0);
-        Load fastest = new Load(steps.get(steps.size() - 1).rate(), lightest.probeThinning());
+        Load fastest = new Load(steps.getLast().rate(), lightest.probeThinning());
         clients.accept(sampler.next().compareTo(AGE_MAX_AFTERWARDS) <= 0 ? fastest : lightest);
     }
 

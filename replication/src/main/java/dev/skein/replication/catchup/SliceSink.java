@@ -74,7 +74,7 @@ final class SliceSink implements EntrySink {
                 .filter(record -> record.kind() != LogRecord.Kind.GAP
                         || !needed.test(new IndexRange(record.term(), record.index())))
                 .toList());
-        lastIndex = batch.get(batch.size() - 1).getIndex();
+        lastIndex = batch.getLast().getIndex();
         entries.addAndGet(batch.size());
         long total = bytes.addAndGet(batch.stream()
                 .mapToLong(entry -> entry.getData().size() + ENTRY_OVERHEAD_BYTES)

@@ -45,6 +45,6 @@ public record Lease(
     /** The serial that acknowledges the whole lease. */
     public long lastSerial() {
         return gap.map(HistoryGap::getLastSerial)
-                .orElseGet(() -> messages.get(messages.size() - 1).serial());
+                .orElseGet(() -> messages.getLast().serial());
     }
 }

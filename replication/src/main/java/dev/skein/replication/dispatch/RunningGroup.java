@@ -210,7 +210,7 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
 
     @Override
     public void publish(DeadLetters.Letter letter, Consumer<Optional<Throwable>> whenDone) {
-        var unused = context.deadLetters()
+        var _ = context.deadLetters()
                 .publish(letter)
                 .whenComplete((done, failure) -> post(running -> whenDone.accept(Optional.ofNullable(failure))));
     }

@@ -276,8 +276,7 @@ public final class ShardDispatch implements ShardGroups {
         }
         if (!confirming) {
             confirming = true;
-            var unused =
-                    leadership.confirm().whenComplete((done, failure) -> execute(() -> confirmed(failure == null)));
+            var _ = leadership.confirm().whenComplete((done, failure) -> execute(() -> confirmed(failure == null)));
         }
         return false;
     }

@@ -223,7 +223,7 @@ final class Window {
         if (channel.waiting.isEmpty()) {
             catchUp(channel, isHalfFull() ? max : DispatchLimits.LEASE_MESSAGES_MAX);
             if (!isReady(channel)) {
-                return List.of();
+                return new ArrayList<>();
             }
         }
         List<Slot> slots = new ArrayList<>(Math.min(max, channel.waiting.size()));

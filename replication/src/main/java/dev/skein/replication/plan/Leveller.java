@@ -83,7 +83,7 @@ final class Leveller {
     }
 
     private PlannedNode highest() {
-        return open.get(open.size() - 1);
+        return open.getLast();
     }
 
     private boolean moveDirectly() {

@@ -62,7 +62,8 @@ final class VoterSpread {
     Map<PlannedRegion, Integer> counts() {
         PlannedRegion home = ring.get(0);
         if (!shard.spansRegions()) {
-            return Map.of(home, voters);
+            counts.put(home, voters);
+            return counts;
         }
         ring.forEach(region -> counts.put(region, Math.min(seats(region), in(region, shard.voters))));
         Optional<PlannedRegion> partner = ring.stream()

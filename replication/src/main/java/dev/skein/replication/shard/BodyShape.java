@@ -29,7 +29,7 @@ final class BodyShape {
                     skipText(in, bytes);
                 } else if (tag == CHANGE) {
                     int length = in.length();
-                    var unused = Change.parseFrom(in.slice(in.position() - length, in.position()));
+                    var _ = Change.parseFrom(in.slice(in.position() - length, in.position()));
                 } else if (tag == HEADERS) {
                     int length = in.length();
                     skipHeader(new WireReader(bytes, in.position() - length, in.position()), bytes);

@@ -138,7 +138,7 @@ public final class ImportEntries {
 
     private static void check(PendingChannels pending) {
         try {
-            var unused = ChannelPattern.parseInNamespace(pending.getPattern());
+            var _ = ChannelPattern.parseInNamespace(pending.getPattern());
         } catch (IllegalArgumentException invalid) {
             throw new ReplicationException(Refusals.malformed(
                     "pattern", Printable.excerpt(pending.getPattern()), "channels of one namespace"));

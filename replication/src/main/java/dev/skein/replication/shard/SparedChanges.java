@@ -45,7 +45,7 @@ final class SparedChanges {
         });
         parts.add(rest.build());
         parts.removeIf(part -> part.getFirstSerial() > UnsignedLongs.min(part.getLastSerial(), last));
-        return parts;
+        return List.copyOf(parts);
     }
 
     /** Deletions and read markers outlive their targets. */

@@ -178,7 +178,7 @@ class DispatcherModelTest {
         }
 
         private void operate() {
-            var unused = shard.askStatus()
+            var _ = shard.askStatus()
                     .thenAccept(status -> status.failing().stream().limit(2).forEach(failing -> {
                         skipped.add(new Id(failing.getChannel(), failing.getSerial()));
                         shard.dispatch.skip(DispatchingShard.GROUP, failing.getChannel(), failing.getSerial());

@@ -77,7 +77,7 @@ final class BufferedFrames extends Http2FrameListenerDecorator {
             // A call that reads has been failed by now if its user is beyond the limit.
             if (hasGrownBeyondLimit(before)) {
                 // Closing through the HTTP/2 handler would wait for the calls to end.
-                var unused = context.close();
+                var _ = context.close();
             }
         }
     }

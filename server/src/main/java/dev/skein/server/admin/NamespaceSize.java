@@ -65,7 +65,7 @@ public final class NamespaceSize {
             }
             return page.size() < AdminService.CHANNELS_OF_A_PAGE
                     ? CompletableFuture.completedFuture(size)
-                    : count(shard, page.get(page.size() - 1).getChannel(), deadline, size);
+                    : count(shard, page.getLast().getChannel(), deadline, size);
         });
     }
 

@@ -96,7 +96,7 @@ public final class DeliveryBatch {
     }
 
     private static DeliveryBatch open(List<DeliveryBatch> batches, Lease lease, int bytesMax) {
-        DeliveryBatch last = batches.isEmpty() ? null : batches.get(batches.size() - 1);
+        DeliveryBatch last = batches.isEmpty() ? null : batches.getLast();
         if (last == null || last.epoch != lease.epoch() || last.bytes >= bytesMax) {
             last = new DeliveryBatch(lease.epoch(), lease.generation());
             batches.add(last);

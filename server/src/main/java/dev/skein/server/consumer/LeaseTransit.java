@@ -90,7 +90,7 @@ final class LeaseTransit<S> {
         Batch(Source<S> from, List<Lease> leases) {
             this.from = from;
             this.leases = leases;
-            this.lastLease = leases.get(leases.size() - 1).id();
+            this.lastLease = leases.getLast().id();
             this.grantedBytes = bytes(leases);
         }
     }

@@ -47,6 +47,11 @@ abstract class ClientStream implements ClientSession {
     }
 
     @Override
+    public final boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
+    @Override
     public final Loop loop() {
         return loop;
     }

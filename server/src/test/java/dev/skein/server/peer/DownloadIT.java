@@ -76,7 +76,7 @@ class DownloadIT {
         channel.shutdownNow();
         wire.close();
         server.shutdownNow();
-        var unused = loops.shutdownGracefully();
+        var _ = loops.shutdownGracefully();
     }
 
     @Test

@@ -337,7 +337,8 @@ class GatewayNodesIT {
     }
 
     private static SkeinServer startGateway(String id, String options) throws IOException {
-        String tls = "  tls: {certificate: '%1$s/gateways.pem', key: '%1$s/gateways-key.pem', trust: '%1$s/ca.pem'}\n";
-        return SkeinServer.start(TestNodes.gateway(id, "us", nodes.peer("us"), tls.formatted(directory) + options));
+        String tls = "  tls: {certificate: '%1$s/gateways.pem', key: '%1$s/gateways-key.pem', trust: '%1$s/ca.pem'}\n"
+                .formatted(directory);
+        return SkeinServer.start(TestNodes.gateway(id, "us", nodes.peer("us"), tls + options));
     }
 }

@@ -55,13 +55,13 @@ final class EpochChange {
 
     private EpochChange(
             List<ShardFile> earlier, Optional<ShardFile> origin, List<ShardFile> later, Predicate<String> channels) {
-        this.before = earlier.get(earlier.size() - 1);
+        this.before = earlier.getLast();
         this.origin = origin.orElse(before);
         this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels);
         this.tails = origin.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
         this.laterFiles = later;
         this.full = later.get(0);
-        this.after = later.get(later.size() - 1);
+        this.after = later.getLast();
     }
 
     /**

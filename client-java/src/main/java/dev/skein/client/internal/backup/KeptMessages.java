@@ -97,7 +97,7 @@ record KeptMessages(
     }
 
     ShardFile last() {
-        return files.get(files.size() - 1);
+        return files.getLast();
     }
 
     boolean isLost(String channel, long serial) {

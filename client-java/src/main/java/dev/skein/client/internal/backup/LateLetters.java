@@ -86,7 +86,7 @@ final class LateLetters {
                     .flatMap(RestoredGroups::letterChannel)
                     .forEach(channels::add);
         }
-        Version last = versions.get(versions.size() - 1);
+        Version last = versions.getLast();
         last.record.getUncopiedLettersList().forEach(failed::add);
         Consumer<String> skipped = which -> noteSkipped("consumer groups of " + plan.name(), which);
         if (last.record.getMoreUncopiedLetters()) {
@@ -105,7 +105,7 @@ final class LateLetters {
             }
             return;
         }
-        int last = versions.get(versions.size() - 1).copiedIn();
+        int last = versions.getLast().copiedIn();
         if (last < progress.copiedIn()) {
             skipped.accept("came after increment " + last + ", the last with " + name);
         }
@@ -144,7 +144,7 @@ final class LateLetters {
                 .filter(file -> file.record().getTimeMs() <= untilMillis)
                 .reduce((earlier, later) -> later);
         try (ChannelCursor then = new ChannelCursor(settled);
-                ChannelCursor last = new ChannelCursor(Optional.of(files.get(files.size() - 1)))) {
+                ChannelCursor last = new ChannelCursor(Optional.of(files.getLast()))) {
             long known = then.lastSerial(name);
             return last.find(name).stream()
                     .anyMatch(state -> state.getFirstSerial() > known + 1
@@ -167,7 +167,7 @@ final class LateLetters {
         List<Version> versions = new ArrayList<>();
         for (Increment increment : increments) {
             increment.namespace(namespace).ifPresent(record -> versions.add(new Version(increment, record)));
-            if (!versions.isEmpty() && versions.get(versions.size() - 1).number() >= lastIncrement) {
+            if (!versions.isEmpty() && versions.getLast().number() >= lastIncrement) {
                 break;
             }
         }

@@ -114,6 +114,6 @@ record NamespaceChoice(
         return newestFirst.stream()
                 .filter(each -> each.timeMillis() <= timeMillis)
                 .findFirst()
-                .orElse(newestFirst.get(newestFirst.size() - 1));
+                .orElse(newestFirst.getLast());
     }
 }

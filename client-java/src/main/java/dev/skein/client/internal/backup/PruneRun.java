@@ -53,7 +53,7 @@ public final class PruneRun {
                 storage, BackupDirectory.open(storage).catalog().getClusterId())) {
             PruneReport report = writer.backup().read(backup -> {
                 List<Increment> old = oldIncrements(backup);
-                Increment last = old.get(old.size() - 1);
+                Increment last = old.getLast();
                 boolean due = isOld(last)
                         && last.manifest().getIncrement() != backup.catalog().getBase();
                 Increment oldest = due ? mergeOrCleanUp(old, writer) : last;
@@ -108,7 +108,7 @@ public final class PruneRun {
     }
 
     private Increment merge(List<Increment> old, BackupWriter writer) {
-        Increment last = old.get(old.size() - 1);
+        Increment last = old.getLast();
         fileBytes = sum(old, shard -> shard.getBeforeChannels().getBytes());
         IncrementWriter base = writer.base(last.manifest().getIncrement());
         List<NamespaceRecord> namespaces = new ArrayList<>();
@@ -139,7 +139,7 @@ public final class PruneRun {
     }
 
     private NamespaceRecord mergeNamespace(String name, List<Increment> holders, IncrementWriter base) {
-        Increment last = holders.get(holders.size() - 1);
+        Increment last = holders.getLast();
         List<List<ShardFile>> files = holders.stream()
                 .map(each -> each.files(each.namespace(name).orElseThrow()))
                 .toList();
@@ -164,7 +164,7 @@ public final class PruneRun {
 
     private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, NamespaceSpec spec) {
         int chunkBytes = BackupRun.chunkBytes(spec.getShards());
-        ShardFile last = chain.get(chain.size() - 1);
+        ShardFile last = chain.getLast();
         RestorePlan.Shard plan = new RestorePlan.Shard(
                 chain, Optional.of(last), Optional.of(last), List.of(), timeMillis, Optional.empty());
         try (FileThreads readers = FileThreads.readers();

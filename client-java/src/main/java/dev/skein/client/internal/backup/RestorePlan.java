@@ -95,7 +95,7 @@ record RestorePlan(
         }
 
         ShardFile last() {
-            return files.get(files.size() - 1);
+            return files.getLast();
         }
     }
 
@@ -125,7 +125,7 @@ record RestorePlan(
                 throw notFound(Checks.text("namespace", name, "one of the backup: " + String.join(", ", names)));
             }
         }
-        Instant begin = Instant.ofEpochMilli(manifests.get(manifests.size() - 1).getTimeMs());
+        Instant begin = Instant.ofEpochMilli(manifests.getLast().getTimeMs());
         if (backup.catalog().getBase() > 0 && until < begin.toEpochMilli()) {
             throw notFound(Checks.text(
                     "until", Instant.ofEpochMilli(until), begin + " or later, because the backup was pruned"));
@@ -133,7 +133,7 @@ record RestorePlan(
         Manifest then = manifests.stream()
                 .filter(manifest -> manifest.getTimeMs() <= removalsUntilMillis(options))
                 .findFirst()
-                .orElse(manifests.get(manifests.size() - 1));
+                .orElse(manifests.getLast());
         List<RestorePlan> plans = new ArrayList<>();
         histories.forEach((name, history) -> {
             NamespaceChoice choice = NamespaceChoice.of(history, options);

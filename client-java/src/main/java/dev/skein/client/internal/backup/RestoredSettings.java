@@ -22,7 +22,7 @@ final class RestoredSettings {
 
     /** @param specs of the increment whose removals apply, and of all later ones */
     static NamespaceSpec of(List<NamespaceSpec> specs, Consumer<String> note) {
-        NamespaceSpec newest = specs.get(specs.size() - 1);
+        NamespaceSpec newest = specs.getLast();
         Retention before = specs.get(0).getRetention();
         Retention after = specs.get(Math.min(1, specs.size() - 1)).getRetention();
         if (!before.equals(after)) {

@@ -145,8 +145,7 @@ final class RoomsBeforeRecovery implements AutoCloseable {
             // A later history does not list a user whose join was lost, although it has not removed them.
             boolean roleCounts = changed.roles.contains(user) || (incomplete && then.getJoinedSerial() <= lastKept);
             users.compute(
-                    user,
-                    (key, unused) -> restricted(then, laterRecord, roleCounts).orElse(null));
+                    user, (key, _) -> restricted(then, laterRecord, roleCounts).orElse(null));
             differs |= !changed.users.contains(user) && !then.equals(laterRecord);
         }
         losses.roomsAcrossRecovery.add(name, incomplete && differs ? 1 : 0);

@@ -173,7 +173,7 @@ final class SharedSerials {
     }
 
     private ShardFile last() {
-        return earlier.get(earlier.size() - 1);
+        return earlier.getLast();
     }
 
     private static long namespaceEpoch(ShardFile file) {

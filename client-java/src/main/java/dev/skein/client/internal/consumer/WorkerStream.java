@@ -105,7 +105,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         try {
             List<Lease> delivered = joined == null ? List.of() : DeliveriesReader.read(frame, joined.leases);
             if (!delivered.isEmpty()) {
-                lastDeliveryId = delivered.get(delivered.size() - 1).id;
+                lastDeliveryId = delivered.getLast().id;
                 unreportedBytes += frame.length;
             }
             receive(delivered.isEmpty() ? ConsumeResponse.parseFrom(frame) : DELIVERIES, delivered);
@@ -174,8 +174,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     }
 
     private Heartbeat heartbeat(GroupJoined frame) {
-        return new Heartbeat(
-                        timers, unused -> ping(), Heartbeat.interval(frame.getHeartbeatMs()), () -> {}, this::silent)
+        return new Heartbeat(timers, _ -> ping(), Heartbeat.interval(frame.getHeartbeatMs()), () -> {}, this::silent)
                 .counting(link::receivedBytes, () -> {});
     }
 

@@ -66,18 +66,17 @@ public final class PatternSubscriptions {
         SubscribePatternRequest.Builder request = SubscribePatternRequest.newBuilder()
                 .setPattern(ChannelPattern.parseInNamespace(full).toString())
                 .setOmitTokens(true);
-        if (start instanceof StartPoint.Resume resume) {
-            request.setResumeToken(ByteString.copyFrom(resume.token().toByteArray()));
-        } else if (start instanceof StartPoint.Since since) {
-            request.setSinceMs(since.time().toEpochMilli());
-        } else if (start instanceof StartPoint.AtSerial at && at.serial() == 1) {
-            request.setEarliest(true);
-        } else {
-            Checks.check(
-                    start instanceof StartPoint.Latest,
-                    "start",
-                    start,
-                    "for a pattern: latest, earliest, a time or a resume token");
+        switch (start) {
+            case StartPoint.Resume resume ->
+                request.setResumeToken(ByteString.copyFrom(resume.token().toByteArray()));
+            case StartPoint.Since since -> request.setSinceMs(since.time().toEpochMilli());
+            case StartPoint.AtSerial at when at.serial() == 1 -> request.setEarliest(true);
+            case null, default ->
+                Checks.check(
+                        start instanceof StartPoint.Latest,
+                        "start",
+                        start,
+                        "for a pattern: latest, earliest, a time or a resume token");
         }
         return request.build();
     }

@@ -68,7 +68,7 @@ class HedgeTest extends PublishDeskScenario {
     @Test
     void doesNotCopyALargeUpload() {
         start();
-        var unused = publish("room", "x".repeat(20_000), 1, PublishOptions.defaults());
+        var _ = publish("room", "x".repeat(20_000), 1, PublishOptions.defaults());
         endTurn();
         desk.hedge(standby::send);
 

@@ -53,7 +53,7 @@ class PublishCongestionTest extends PublishDeskScenario {
     void largeSectionsAreNotHeldBack() {
         respondAfter(LATE);
         for (int i = 0; i < 5; i++) {
-            var unused = publish("room", "x".repeat(WaitingLine.GATHERED_BYTES), 1, PublishOptions.defaults());
+            var _ = publish("room", "x".repeat(WaitingLine.GATHERED_BYTES), 1, PublishOptions.defaults());
             endTurn();
         }
 

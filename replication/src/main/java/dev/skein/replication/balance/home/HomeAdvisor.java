@@ -58,8 +58,8 @@ public final class HomeAdvisor {
      */
     public List<Change> advise(ControlState state, Set<String> alive, Collection<PublishCount> counts, long nowMillis) {
         Map<String, Map<Integer, List<PublishCount>>> byShard = new HashMap<>();
-        counts.forEach(count -> byShard.computeIfAbsent(count.getNamespace(), unused -> new HashMap<>())
-                .computeIfAbsent(count.getShard(), unused -> new ArrayList<>())
+        counts.forEach(count -> byShard.computeIfAbsent(count.getNamespace(), _ -> new HashMap<>())
+                .computeIfAbsent(count.getShard(), _ -> new ArrayList<>())
                 .add(count));
         Round round = new Round(trends, nowMillis);
         for (Namespace namespace : state.getNamespacesList()) {

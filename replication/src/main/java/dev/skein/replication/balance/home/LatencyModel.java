@@ -57,7 +57,7 @@ final class LatencyModel {
         }
         boolean allowed = spec.getRegionsCount() == 0 || spec.getRegionsList().contains(region);
         if (allowed && !state.getLeavingList().contains(node.getNode())) {
-            Set<String> usable = zones.computeIfAbsent(region, unused -> new HashSet<>());
+            Set<String> usable = zones.computeIfAbsent(region, _ -> new HashSet<>());
             if (alive && !state.getDrainingList().contains(node.getNode())) {
                 usable.add(node.getZone());
             }

@@ -55,7 +55,7 @@ final class RoundTripFilter {
             for (String second : regions) {
                 if (first.compareTo(second) < 0) {
                     Pair pair = new Pair(first, second);
-                    Deque<Integer> window = samples.computeIfAbsent(pair, unused -> new ArrayDeque<>());
+                    Deque<Integer> window = samples.computeIfAbsent(pair, _ -> new ArrayDeque<>());
                     micros.apply(first, second).ifPresent(sample -> add(window, sample));
                     micros.apply(second, first).ifPresent(sample -> lowerLast(window, sample));
                     settle(window, committed.millis(first, second)).ifPresent(millis -> next.put(pair, millis));

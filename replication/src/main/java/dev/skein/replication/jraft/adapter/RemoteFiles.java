@@ -51,7 +51,7 @@ final class RemoteFiles {
     /** A small file. */
     byte[] read(String name) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        copy(name, 0, bytes, unused -> 0);
+        copy(name, 0, bytes, _ -> 0);
         return bytes.toByteArray();
     }
 

@@ -155,7 +155,7 @@ public final class IndexStore {
             for (int segment : page.segments()) {
                 if (segment >= firstNewSegment) {
                     pagesBySegment
-                            .computeIfAbsent(segment, unused -> new ByteArrayOutputStream())
+                            .computeIfAbsent(segment, _ -> new ByteArrayOutputStream())
                             .write(key, 1, PAGE_ID_BYTES);
                 }
             }

@@ -122,7 +122,7 @@ public final class PatchJournal {
     }
 
     private static long endOf(List<Patch> sorted) {
-        return Positions.offset(sorted.get(sorted.size() - 1).end());
+        return Positions.offset(sorted.getLast().end());
     }
 
     private void apply(Segment segment, List<Patch> sorted) throws IOException {

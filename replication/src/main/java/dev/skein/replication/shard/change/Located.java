@@ -20,10 +20,10 @@ public record Located(long serial, Label label, long index, long timeMillis, Sli
     /** The messages of a run that lie in a range; none if the run has no labels. */
     static List<Located> of(Run run, long first, long last) {
         List<Label> labels = run.details().labels();
-        if (labels.isEmpty()) {
-            return List.of();
-        }
         List<Located> found = new ArrayList<>();
+        if (labels.isEmpty()) {
+            return found;
+        }
         long start = run.firstSerial();
         for (Slice slice : run.slices()) {
             for (long serial = Math.max(first, start); serial <= last && serial < start + slice.count(); serial++) {

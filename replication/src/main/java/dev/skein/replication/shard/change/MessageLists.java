@@ -120,7 +120,7 @@ record MessageLists(ChannelHead head) {
     }
 
     private static long lastSerial(List<Listed> messages) {
-        return messages.get(messages.size() - 1).serial;
+        return messages.getLast().serial;
     }
 
     private static List<Listed> read(byte[] stored) {

@@ -22,10 +22,10 @@ public final class Gaps {
 
     /** Up to {@code max} gaps that overlap a range, ascending and not cut. */
     public static List<HistoryGap> overlapping(StoreReader view, ChannelHead head, long first, long last, int max) {
-        if (first > last || !head.mayHaveGapsThrough(last)) {
-            return List.of();
-        }
         List<HistoryGap> gaps = new ArrayList<>();
+        if (first > last || !head.mayHaveGapsThrough(last)) {
+            return gaps;
+        }
         if (head.gaps != null) {
             for (HistoryGap gap : head.gaps.tailMap(first, true).values()) {
                 if (gap.getFirstSerial() > last || gaps.size() == max) {

@@ -119,7 +119,7 @@ public final class LegacyBlocks {
             throw new StateBrokenException("channel " + head.channel() + " has no block of runs at " + first);
         }
         List<Run> runs = RunBlock.runs(first, row);
-        firstEnd = runs.get(runs.size() - 1).lastSerial() + 1;
+        firstEnd = runs.getLast().lastSerial() + 1;
         return runs;
     }
 }

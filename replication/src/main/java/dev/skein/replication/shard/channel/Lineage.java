@@ -51,7 +51,7 @@ public final class Lineage {
         while (reader.hasMore() && ancestors.size() < Ancestor.REMEMBERED) {
             ancestors.add(position(reader.fixedLong(), reader.number()));
         }
-        return ancestors;
+        return List.copyOf(ancestors);
     }
 
     /** The channel is about to grow. */

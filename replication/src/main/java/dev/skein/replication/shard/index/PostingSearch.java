@@ -79,9 +79,8 @@ public final class PostingSearch {
     }
 
     private boolean search(long serial, boolean down) {
-        boolean follows =
-                !found.isEmpty() && serial == found.get(found.size() - 1).lastSerial() + 1;
-        lowest = follows ? found.get(found.size() - 1).index() : channel.trimmedIndex();
+        boolean follows = !found.isEmpty() && serial == found.getLast().lastSerial() + 1;
+        lowest = follows ? found.getLast().index() : channel.trimmedIndex();
         highest = !found.isEmpty() && serial < found.get(0).firstSerial() ? previousIndex : channel.lastIndex();
         if (follows || (serial == channel.firstSerial() && !down)) {
             int next = list.positionOf(lowest);

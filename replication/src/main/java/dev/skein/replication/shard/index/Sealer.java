@@ -14,7 +14,7 @@ final class Sealer {
     Sealer(SortedPostings postings, SegmentWriter segment) {
         this.postings = postings;
         this.segment = segment;
-        Arrays.setAll(list, unused -> new PostingCursor());
+        Arrays.setAll(list, _ -> new PostingCursor());
     }
 
     void write() {

@@ -52,7 +52,7 @@ final class SegmentMerge {
 
     void replaceInputs(SegmentList list) {
         inputs.forEach(list::discard);
-        list.add(output.finish(inputs.get(inputs.size() - 1).lastIndex()));
+        list.add(output.finish(inputs.getLast().lastIndex()));
     }
 
     /** The input whose list is next. */

@@ -281,9 +281,7 @@ final class ExportReader implements ShardExport {
                     .addAllEpochs(Lineage.ancestors(view, progress, head));
         }
         List<HistoryGap> gaps = Gaps.overlapping(view, head, nextGap, head.lastSerial, GAPS_PER_RECORD_MAX);
-        nextGap = gaps.size() < GAPS_PER_RECORD_MAX
-                ? 0
-                : gaps.get(gaps.size() - 1).getLastSerial() + 1;
+        nextGap = gaps.size() < GAPS_PER_RECORD_MAX ? 0 : gaps.getLast().getLastSerial() + 1;
         return state.addAllGaps(gaps).build();
     }
 

@@ -104,7 +104,7 @@ public final class IndexedRuns {
         private Run fromBlock(long firstSerial) {
             if (block.isEmpty()
                     || firstSerial < block.get(0).firstSerial()
-                    || firstSerial > block.get(block.size() - 1).firstSerial()) {
+                    || firstSerial > block.getLast().firstSerial()) {
                 // Only the block that still grows is part of the head's row.
                 boolean inHead = head.blocks().isInHead(firstSerial);
                 block = RunCursor.block(view, inHead ? ChannelHead.read(head.channel(), row) : head, firstSerial);

@@ -47,7 +47,7 @@ final class PlainEntry {
             return Optional.empty();
         }
         List<Slice> slices = last.slices();
-        Slice lastSlice = slices.get(slices.size() - 1);
+        Slice lastSlice = slices.getLast();
         long firstShardSerial = first.slices().get(0).shardSerial();
         return lastSlice.shardSerial() + lastSlice.count() - firstShardSerial == messages
                 ? layOut(index, entry, row.timeMillis(), firstShardSerial, channels)
@@ -105,7 +105,7 @@ final class PlainEntry {
                 return false;
             }
         }
-        return page.shardSerial() >= parts.get(parts.size() - 1).slice().lastShardSerial();
+        return page.shardSerial() >= parts.getLast().slice().lastShardSerial();
     }
 
     private record Part(String channel, TailSlice slice) {}

@@ -188,7 +188,7 @@ final class RecentEntries {
     private record Entry(long index, List<TailSlice> slices, long bytes, long addedNanos) {
 
         long lastShardSerial() {
-            return slices.get(slices.size() - 1).lastShardSerial();
+            return slices.getLast().lastShardSerial();
         }
     }
 }

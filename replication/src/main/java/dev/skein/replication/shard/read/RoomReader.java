@@ -153,10 +153,7 @@ final class RoomReader {
         passed.stream()
                 .filter(changes::holds)
                 .forEach(reaction -> page.addUsers(Authors.user(entries.body(key, reaction))));
-        return page.setNext(
-                        passed.size() < rows.size()
-                                ? passed.get(passed.size() - 1).serial()
-                                : 0)
+        return page.setNext(passed.size() < rows.size() ? passed.getLast().serial() : 0)
                 .build();
     }
 

@@ -159,7 +159,7 @@ public final class IndexFiles {
         PriorityQueue<IndexFile> reaching = new PriorityQueue<>(
                 Comparator.<IndexFile>comparingLong(file -> -file.asOf()).thenComparingLong(IndexFile::from));
         List<Piece> pieces = new ArrayList<>();
-        for (long end = point; end > 0; end = pieces.get(pieces.size() - 1).from()) {
+        for (long end = point; end > 0; end = pieces.getLast().from()) {
             while (!below.isEmpty() && below.element().to() >= end) {
                 reaching.add(below.remove());
             }

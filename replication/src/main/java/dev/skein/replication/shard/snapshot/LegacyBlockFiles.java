@@ -31,7 +31,7 @@ final class LegacyBlockFiles {
         }
 
         boolean closes(List<Run> block) {
-            long closing = block.get(block.size() - 1).firstSerial();
+            long closing = block.getLast().firstSerial();
             return first <= closing && closing <= last;
         }
     }
@@ -48,7 +48,7 @@ final class LegacyBlockFiles {
         /** The file has this row of an entry without postings. */
         void add(byte[] row) {
             for (EntryRuns.Name run : EntryRuns.read(row).runs()) {
-                channels.computeIfAbsent(run.channel(), unused -> new Span(run.firstSerial())).last = run.firstSerial();
+                channels.computeIfAbsent(run.channel(), _ -> new Span(run.firstSerial())).last = run.firstSerial();
             }
         }
 

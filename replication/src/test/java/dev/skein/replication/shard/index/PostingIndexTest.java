@@ -141,7 +141,7 @@ class PostingIndexTest {
         for (int i = 0; i < 3; i++) {
             String channel = channel(random);
             String text = Integer.toString(random.nextInt());
-            published.computeIfAbsent(channel, unused -> new ArrayList<>()).add(text);
+            published.computeIfAbsent(channel, _ -> new ArrayList<>()).add(text);
             section.addChannels(TestShard.part(channel, text));
         }
         shard.publish(section);

@@ -82,7 +82,7 @@ public final class RemoteKeys implements KeyProvider {
             return false;
         }
         String remembered = id.substring(0, Math.min(id.length(), ID_CHARS_MAX));
-        long firstSeen = unknownIds.computeIfAbsent(remembered, unused -> fetchesBegun);
+        long firstSeen = unknownIds.computeIfAbsent(remembered, _ -> fetchesBegun);
         if (unknownIds.size() > UNKNOWN_IDS_MAX) {
             unknownIds.remove(unknownIds.keySet().iterator().next());
         }

@@ -53,7 +53,7 @@ public final class NodeDispatch implements AutoCloseable {
     }
 
     private void schedule(Runnable task, long delayNanos) {
-        var unused = threads.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var _ = threads.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Passes the present definitions to the replicas that lack them. Does not block. */

@@ -146,7 +146,7 @@ record Adoption(Pass pass, ChannelReads reads) {
                     "{} holds dead letters of namespace {} outside its regions, up to serial {}; purge them",
                     channel(group),
                     group.getNamespace(),
-                    adopted.get(adopted.size() - 1).getLetter().getSerial());
+                    adopted.getLast().getLetter().getSerial());
         }
     }
 

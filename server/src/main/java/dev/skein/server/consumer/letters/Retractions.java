@@ -67,7 +67,7 @@ final class Retractions {
         List<LetterWatch> page = pass.letters().watches(range, null);
         action.accept(page);
         while (page.size() == ShardLetters.PAGE) {
-            page = pass.letters().watches(range, page.get(page.size() - 1));
+            page = pass.letters().watches(range, page.getLast());
             action.accept(page);
         }
     }

@@ -96,7 +96,7 @@ record RouteUpkeep(Pass pass) {
     private void forEachPage(LetterRoute route, long after, long through, BiConsumer<List<LetterWatch>, Long> action) {
         List<IndexedLetter> page = pass.letters().letters(route, after, through);
         while (!page.isEmpty()) {
-            long last = page.get(page.size() - 1).getLetter().getSerial();
+            long last = page.getLast().getLetter().getSerial();
             action.accept(page.stream().flatMap(this::watches).toList(), last);
             page = pass.letters().letters(route, last, through);
         }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param port for gRPC clients; the peer port is just below it, and the metrics and gateway ports are just above
  * @param tokenSecret turns access control on; it verifies tokens, and is also an API key
  */
+@SuppressWarnings("InlineFormatString") // the templates are long
 record DevNode(int port, Optional<String> tokenSecret) {
 
     static final int DEFAULT_PORT = 7201;

@@ -23,7 +23,7 @@ public final class PipeliningLimit extends ChannelInboundHandlerAdapter {
                 && (++requestsOfRead > EdgeLimits.PIPELINED_REQUESTS_MAX || isPiledUp(context.channel()))) {
             closed = true;
             Unheard.begin(context.pipeline(), 0);
-            var unused = context.close();
+            var _ = context.close();
         }
         if (closed) {
             ReferenceCountUtil.release(message);

@@ -86,8 +86,7 @@ public final class SocketBuffers extends ChannelDuplexHandler {
         }
         if (chargedBytes > 0 && !recounting) {
             recounting = true;
-            var unused =
-                    connection.eventLoop().schedule(this::recountAfterPause, RECOUNT_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = connection.eventLoop().schedule(this::recountAfterPause, RECOUNT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -103,7 +102,7 @@ public final class SocketBuffers extends ChannelDuplexHandler {
         chargedBytes = bytes;
         buffers.add(chargedShare, bytes);
         if (grown && buffers.refusal(chargedShare) != null) {
-            var unused = connection.close();
+            var _ = connection.close();
         }
     }
 }

@@ -33,7 +33,7 @@ public final class Unheard extends ChannelInboundHandlerAdapter {
             bytesLeft -= bytes.readableBytes();
             bytes.release();
             if (bytesLeft < 0) {
-                var unused = context.close();
+                var _ = context.close();
             }
         } else {
             context.fireChannelRead(message);

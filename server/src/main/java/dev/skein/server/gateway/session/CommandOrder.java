@@ -42,7 +42,7 @@ final class CommandOrder {
         }
         count++;
         bytes += command.getSerializedSize();
-        held.computeIfAbsent(channel, unused -> new ArrayDeque<>()).add(command);
+        held.computeIfAbsent(channel, _ -> new ArrayDeque<>()).add(command);
         return count <= EdgeLimits.COMMANDS_IN_FLIGHT_MAX && bytes <= EdgeLimits.WAITING_BYTES_MAX;
     }
 

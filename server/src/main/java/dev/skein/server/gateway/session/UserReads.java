@@ -38,7 +38,7 @@ record UserReads(EdgeParts parts, Loop loop, SessionCredential credential, Boole
     }
 
     private <T> void respondInSlice(CompletableFuture<T> read, long share, BiConsumer<T, Throwable> respond) {
-        var unused = read.whenComplete((result, failure) ->
+        var _ = read.whenComplete((result, failure) ->
                 loop.execute(() -> parts.runInSlice(loop, share, () -> respond.accept(result, failure))));
     }
 }

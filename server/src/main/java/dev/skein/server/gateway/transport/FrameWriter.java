@@ -232,7 +232,7 @@ final class FrameWriter {
     private void probe() {
         if (!hasProbed) {
             hasProbed = true;
-            var unused = connection.eventLoop().schedule(this::checkFirstPong, FIRST_PONG_SECONDS, TimeUnit.SECONDS);
+            var _ = connection.eventLoop().schedule(this::checkFirstPong, FIRST_PONG_SECONDS, TimeUnit.SECONDS);
         }
         enqueue(new PingWebSocketFrame(Unpooled.copyLong(window.probe())));
     }

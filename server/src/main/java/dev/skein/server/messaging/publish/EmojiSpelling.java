@@ -66,7 +66,7 @@ public final class EmojiSpelling {
         for (String range :
                 Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().split(ranges)) {
             List<String> ends = Splitter.on('-').splitToList(range);
-            points.set(Integer.parseInt(ends.get(0), 16), Integer.parseInt(ends.get(ends.size() - 1), 16) + 1);
+            points.set(Integer.parseInt(ends.get(0), 16), Integer.parseInt(ends.getLast(), 16) + 1);
         }
         return points;
     }

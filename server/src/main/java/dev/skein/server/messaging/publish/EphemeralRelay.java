@@ -132,7 +132,7 @@ public final class EphemeralRelay {
         if (!shards.rooms(replica.shard().namespace()).getParticipants()) {
             replica.relay(section);
         } else if (replica.isFollowed(section.channel(0)) && confirming.take(section.size())) {
-            var unused = replica.confirmRead()
+            var _ = replica.confirmRead()
                     .thenCompose(confirmed -> readers.read(() -> {
                         replica.relay(section);
                         return section;
@@ -177,7 +177,7 @@ public final class EphemeralRelay {
                                 NodeServiceGrpc.getRelayEphemeralMethod(), request, RelayEphemeralResponse::getError))
                 .locally(() -> receive(request))
                 .skippingSuspects();
-        var unused = peers.atNode(node, call)
+        var _ = peers.atNode(node, call)
                 .whenComplete((response, failure) -> loop.schedule(PAUSE_MILLIS, () -> flush(node)));
     }
 }

@@ -49,7 +49,7 @@ public final class PublisherCounts {
         if (counter != null) {
             counter.add(messages);
         } else if (present.size() < COUNTERS_MAX) {
-            present.computeIfAbsent(key, unused -> new LongAdder()).add(messages);
+            present.computeIfAbsent(key, _ -> new LongAdder()).add(messages);
         }
     }
 

@@ -107,7 +107,7 @@ final class ActivityFeed {
         if (mark != null) {
             query.setEpoch(mark.epoch).setAfterIndex(mark.index);
         }
-        var unused = reads.source()
+        var _ = reads.source()
                 .read(
                         new ShardId(namespace.name(), shard),
                         ReadRoomsRequest.newBuilder().setActivity(query),

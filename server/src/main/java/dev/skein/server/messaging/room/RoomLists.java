@@ -58,7 +58,7 @@ public final class RoomLists {
                 loop::execute);
         return () -> {
             watch.close();
-            var unused = list.thenAcceptAsync(joined -> joined.remove(watch), loop::execute);
+            var _ = list.thenAcceptAsync(joined -> joined.remove(watch), loop::execute);
         };
     }
 
@@ -80,7 +80,7 @@ public final class RoomLists {
         if (step == null) {
             reading--;
         } else {
-            var unused = step.get().whenCompleteAsync((done, failure) -> runNext(), loop::execute);
+            var _ = step.get().whenCompleteAsync((done, failure) -> runNext(), loop::execute);
         }
     }
 

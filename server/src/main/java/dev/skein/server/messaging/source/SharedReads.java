@@ -196,7 +196,7 @@ final class SharedReads<K, A, R> {
             // A group of several users takes its own turns, so that no member's backlog delays the others.
             long share = users == 1 ? first : key.hashCode() | 1;
             Requester all = new Requester(share, lifetime());
-            var unused = CompletableFuture.completedFuture(
+            var _ = CompletableFuture.completedFuture(
                             calls.stream().map(Call::argument).toList())
                     .thenCompose(arguments -> source.read(key, arguments, all))
                     .whenComplete((results, failure) -> {
@@ -224,7 +224,7 @@ final class SharedReads<K, A, R> {
             for (Call<A, R> call : calls) {
                 Context own = call.requester.lifetime();
                 own.addListener(left, Runnable::run);
-                var unused = call.result.whenComplete((result, failure) -> own.removeListener(left));
+                var _ = call.result.whenComplete((result, failure) -> own.removeListener(left));
             }
             return shared;
         }
@@ -237,7 +237,7 @@ final class SharedReads<K, A, R> {
                 if (failure != null) {
                     call.result.completeExceptionally(failure);
                 } else {
-                    var unused = call.result.completeAsync(
+                    var _ = call.result.completeAsync(
                             () -> results.get(index), calls.size() == 1 ? Runnable::run : call.loop::execute);
                 }
             }

@@ -24,7 +24,7 @@ public final class StartConfirmation {
             }
         };
         Loop.Timer timer = loop.schedule(WAIT_MILLIS_MAX, once);
-        var unused = confirmation.whenComplete((confirmed, failure) -> loop.execute(() -> {
+        var _ = confirmation.whenComplete((confirmed, failure) -> loop.execute(() -> {
             timer.cancel();
             once.run();
         }));

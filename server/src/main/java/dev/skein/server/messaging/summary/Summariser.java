@@ -226,7 +226,7 @@ public final class Summariser {
                 draft.changed.stream().map(Total::serial).distinct().sorted().toList();
         OptionalLong includes =
                 draft.local ? OptionalLong.of(draft.summary.getPosition().getSerial()) : OptionalLong.empty();
-        var unused = outlines.read(serials, includes)
+        var _ = outlines.read(serials, includes)
                 .whenComplete((page, failure) -> loop.execute(() -> publish(draft, page)));
     }
 
@@ -253,7 +253,7 @@ public final class Summariser {
             }
         }
         long beganNanos = time.nanoTime();
-        var unused = deliver.get().thenRun(() -> pauseAfter(time.nanoTime() - beganNanos));
+        var _ = deliver.get().thenRun(() -> pauseAfter(time.nanoTime() - beganNanos));
     }
 
     /** On an overloaded node summaries become rarer, and leave the loops to messages and requests. */

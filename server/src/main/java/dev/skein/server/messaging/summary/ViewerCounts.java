@@ -170,7 +170,7 @@ public final class ViewerCounts {
                                 NodeServiceGrpc.getCountViewersMethod(), request, CountViewersResponse::getError))
                 .locally(() -> CompletableFuture.completedFuture(totals.report(request)))
                 .once();
-        var unused = peers.atLeader(shard, call).thenAccept(response -> counted(rooms, response));
+        var _ = peers.atLeader(shard, call).thenAccept(response -> counted(rooms, response));
     }
 
     private synchronized void counted(List<Room> rooms, CountViewersResponse response) {

@@ -30,27 +30,29 @@ final class GatewayRules {
 
     /** A gateway may use any name that no storage node has, in the region of its certificate. */
     static Optional<String> problemWith(Object request, PeerIdentity gateway, PeerMembership members) {
-        if (request instanceof ExchangeRequest gossip) {
-            MemberRecord self = gossip.getSelf();
-            return problemWithName(self.getNode(), members)
-                    .or(() -> problemWithRegion(self.getRegion(), gateway))
-                    .or(() -> problemUnless(
-                            self.getGateway() && self.getShardsLedCount() == 0,
-                            "self",
-                            self.getNode(),
-                            "a gateway's record"));
-        } else if (request instanceof WatchControlRequest watch) {
-            return problemWithRegion(watch.getRegion(), gateway);
-        } else if (request instanceof DiscoverRequest discover) {
-            return problemUnless(
-                    !discover.hasFounder(), "founder", discover.getFounder().getNode(), "none from a gateway");
-        } else if (request instanceof SyncAuditRequest audit) {
-            return problemUnless(!audit.hasHoldings(), "holdings", "present", "none: a gateway only adds entries")
-                    .or(() -> audit.getEntriesList().stream()
-                            .flatMap(entry -> problemWithName(entry.getRecord().getNode(), members).stream())
-                            .findFirst());
-        }
-        return Optional.empty();
+        return switch (request) {
+            case ExchangeRequest gossip -> {
+                MemberRecord self = gossip.getSelf();
+                yield problemWithName(self.getNode(), members)
+                        .or(() -> problemWithRegion(self.getRegion(), gateway))
+                        .or(() -> problemUnless(
+                                self.getGateway() && self.getShardsLedCount() == 0,
+                                "self",
+                                self.getNode(),
+                                "a gateway's record"));
+            }
+            case WatchControlRequest watch -> problemWithRegion(watch.getRegion(), gateway);
+            case DiscoverRequest discover ->
+                problemUnless(
+                        !discover.hasFounder(), "founder", discover.getFounder().getNode(), "none from a gateway");
+            case SyncAuditRequest audit ->
+                problemUnless(!audit.hasHoldings(), "holdings", "present", "none: a gateway only adds entries")
+                        .or(() -> audit.getEntriesList().stream()
+                                .flatMap(entry ->
+                                        problemWithName(entry.getRecord().getNode(), members).stream())
+                                .findFirst());
+            default -> Optional.empty();
+        };
     }
 
     private static Optional<String> problemWithName(String node, PeerMembership members) {

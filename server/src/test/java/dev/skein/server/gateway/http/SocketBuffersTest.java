@@ -82,7 +82,7 @@ class SocketBuffersTest {
         protected void doWrite(ChannelOutboundBuffer queue) {}
 
         Client sent(int bytes) {
-            var unused = writeAndFlush(Unpooled.wrappedBuffer(new byte[bytes]));
+            var _ = writeAndFlush(Unpooled.wrappedBuffer(new byte[bytes]));
             return this;
         }
     }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class PushesTest {
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // the same array shows the reuse
     void ephemeralMessagesWithOneSerialAreNotEncodedAgainForEachViewer() {
         Pushes pushes = new Pushes(Codecs.JSON);
         List<TailMessage> typing =

@@ -83,7 +83,7 @@ class SocketEventLoopTest {
                 elapsedNanos += elapsedPerTask;
                 if (++tasks == 1) {
                     // The timer queues behind the first task of the next turn.
-                    var unused = loop.schedule(() -> counted.complete(tasks - 1), 0, TimeUnit.MILLISECONDS);
+                    var _ = loop.schedule(() -> counted.complete(tasks - 1), 0, TimeUnit.MILLISECONDS);
                 }
             }
         });

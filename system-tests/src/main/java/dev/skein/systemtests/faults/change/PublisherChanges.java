@@ -66,7 +66,7 @@ public final class PublisherChanges implements AutoCloseable {
         namespaces.add(new NamespacePlan(AUTO, 1, "REGION", regions.get(0), Map.of()));
         if (zones >= ZONES_FOR_GOAL) {
             namespaces.add(new NamespacePlan(AUTO_ZONE, 1, "ZONE", regions.get(0), Map.of()));
-            namespaces.add(new NamespacePlan(FIXED_ZONE, 1, "ZONE", regions.get(regions.size() - 1), Map.of()));
+            namespaces.add(new NamespacePlan(FIXED_ZONE, 1, "ZONE", regions.getLast(), Map.of()));
         }
         return namespaces;
     }

@@ -76,7 +76,7 @@ final class FeedReader implements Reader {
                 .build();
         var sent = http.sendAsync(request, HttpResponse.BodyHandlers.fromLineSubscriber(new Lines(room)));
         requests.put(room, sent);
-        var unused = sent.thenAccept(response -> {
+        var _ = sent.thenAccept(response -> {
             if (polls && response.statusCode() == 200) {
                 request(room);
             }

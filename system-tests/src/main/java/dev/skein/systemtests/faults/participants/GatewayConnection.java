@@ -56,7 +56,7 @@ final class GatewayConnection implements WebSocket.Listener {
     }
 
     void abort() {
-        var unused = opened.thenAccept(WebSocket::abort);
+        var _ = opened.thenAccept(WebSocket::abort);
     }
 
     private synchronized void send(String text) {

@@ -86,13 +86,12 @@ final class GrpcDevice implements Device {
 
     @Override
     public void type(String room) {
-        var unused =
-                client.publish(room, OutgoingMessage.of(recorder.typing(origin, room)), PublishOptions.transientOnly());
+        var _ = client.publish(room, OutgoingMessage.of(recorder.typing(origin, room)), PublishOptions.transientOnly());
     }
 
     @Override
     public void react(String room) {
-        var unused = client.publish(room, OutgoingMessage.ofChange(Change.react(recorder.lastMessage(room), "+1")));
+        var _ = client.publish(room, OutgoingMessage.ofChange(Change.react(recorder.lastMessage(room), "+1")));
     }
 
     @Override
@@ -108,7 +107,7 @@ final class GrpcDevice implements Device {
     }
 
     private void record(CompletableFuture<List<Long>> call, Way way, String room, String text) {
-        var unused = call.whenComplete((serials, failure) -> {
+        var _ = call.whenComplete((serials, failure) -> {
             if (failure == null) {
                 serials.forEach(serial -> recorder.saw(origin, way, room, serial));
             } else if (failure.getCause() instanceof SkeinException cause) {

@@ -80,7 +80,7 @@ final class Moderation implements AutoCloseable {
         List<CompletableFuture<?>> changes = new ArrayList<>();
         for (String room : RoomTraffic.ROOMS) {
             // A repeated creation is a conflict. If the room is missing, the next change fails.
-            var unused = send(service, room, RoomChange.create().withHideHistory(hidesHistory(room)), "");
+            var _ = send(service, room, RoomChange.create().withHideHistory(hidesHistory(room)), "");
             changes.add(send(service, room, RoomChange.add(OWNER, RoomRole.OWNER), ""));
         }
         seats.forEach(seat -> changes.add(admit(service, seat)));
@@ -96,7 +96,7 @@ final class Moderation implements AutoCloseable {
         int node = random.nextInt(services.size());
         SkeinClient moderator = (random.nextBoolean() ? owners : services).get(node);
         if (absent.remove(seat)) {
-            var unused = admit(moderator, seat);
+            var _ = admit(moderator, seat);
             return;
         }
         absent.add(seat);
@@ -106,7 +106,7 @@ final class Moderation implements AutoCloseable {
             case 1 -> send(moderator, seat.room, RoomChange.ban(seat.user), "");
             default -> send(services.get(node), seat.room, RoomChange.leave(), seat.user);
         };
-        var unused = sent.thenAccept(receipt -> {
+        var _ = sent.thenAccept(receipt -> {
             if (!receipt.duplicate()) {
                 removals.add(removal);
             }
@@ -132,7 +132,7 @@ final class Moderation implements AutoCloseable {
     }
 
     private CompletableFuture<Receipt> admit(SkeinClient client, Seat seat) {
-        var unused = send(client, seat.room, RoomChange.unban(seat.user), "");
+        var _ = send(client, seat.room, RoomChange.unban(seat.user), "");
         return send(client, seat.room, RoomChange.add(seat.user), "");
     }
 

@@ -135,7 +135,7 @@ public final class RoomTraffic implements AutoCloseable {
     }
 
     private static boolean isComplete(List<LogEntry> log, long lastSerial) {
-        return log.size() >= lastSerial && log.get(log.size() - 1).serial() == log.size();
+        return log.size() >= lastSerial && log.getLast().serial() == log.size();
     }
 
     private ParticipationHolds.Evidence evidence() {

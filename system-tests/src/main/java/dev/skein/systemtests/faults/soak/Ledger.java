@@ -227,7 +227,7 @@ final class Ledger {
         findings.check(
                 Rule.ONCE, message.serial == 0 || message.serial == serial, () -> message + " is also #" + serial);
         message.serial = serial;
-        Sent first = messages(message.channel).computeIfAbsent(serial, unused -> message);
+        Sent first = messages(message.channel).computeIfAbsent(serial, _ -> message);
         findings.check(Rule.ONE_ORDER, first.id == message.id, () -> message + " is also " + first);
     }
 
@@ -236,10 +236,10 @@ final class Ledger {
     }
 
     private NavigableMap<Long, Sent> messages(String channel) {
-        return channels.computeIfAbsent(channel, unused -> new TreeMap<>());
+        return channels.computeIfAbsent(channel, _ -> new TreeMap<>());
     }
 
     private BitSet seenBy(Reader reader, String channel) {
-        return Objects.requireNonNull(seen.get(reader)).computeIfAbsent(channel, unused -> new BitSet());
+        return Objects.requireNonNull(seen.get(reader)).computeIfAbsent(channel, _ -> new BitSet());
     }
 }

@@ -59,7 +59,7 @@ record Plot(String title, double noise, List<Sample> samples) {
 
     private static Optional<Trend> trend(List<Sample> series) {
         double from = series.get(0).minute + WARM_UP_MINUTES;
-        double minutes = series.get(series.size() - 1).minute - from;
+        double minutes = series.getLast().minute - from;
         List<Double> values = series.stream()
                 .filter(sample -> sample.minute >= from)
                 .map(Sample::value)

@@ -90,22 +90,22 @@ public final class IndexFault implements Fault {
     private String damage(Path file) throws IOException {
         // The first half: a table file's footer has padding that no checksum covers.
         long at = random.nextLong(Math.max(1, Files.size(file) / 2));
-        switch (kind) {
+        return switch (kind) {
             case FLIP_LOG_INDEX, FLIP_MESSAGE_INDEX -> {
                 DataFiles.flipAt(file, at, random);
-                return "had a bit flipped at byte " + at;
+                yield "had a bit flipped at byte " + at;
             }
             case CUT_LOG_INDEX, CUT_MESSAGE_INDEX -> {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                     channel.truncate(at);
                 }
-                return "was cut to " + at + " bytes";
+                yield "was cut to " + at + " bytes";
             }
             default -> {
                 Files.delete(file);
-                return "was deleted";
+                yield "was deleted";
             }
-        }
+        };
     }
 
     private void await(DerivedIndex.Rebuild rebuild, String what) throws IOException, InterruptedException {

@@ -37,16 +37,14 @@ final class Transcript implements SubscriptionListener {
         if (ended != null) {
             return;
         }
-        if (event instanceof Message message) {
-            message(message.serial(), message.text());
-        } else if (event instanceof Gap gap && gap.cause() == GapCause.NEW_EPOCH) {
-            end(new SkeinException(Reason.WRONG_EPOCH, gap.toString(), false));
-        } else if (event instanceof Gap gap) {
-            cover(gap.firstSerial(), gap.lastSerial());
-        } else if (event instanceof Closed closed) {
-            closed.cause().ifPresent(this::end);
-        } else {
-            caughtUp.complete(true);
+        switch (event) {
+            case Message message -> message(message.serial(), message.text());
+            case Gap gap
+            when gap.cause() == GapCause.NEW_EPOCH ->
+                end(new SkeinException(Reason.WRONG_EPOCH, gap.toString(), false));
+            case Gap gap -> cover(gap.firstSerial(), gap.lastSerial());
+            case Closed closed -> closed.cause().ifPresent(this::end);
+            default -> caughtUp.complete(true);
         }
     }
 

@@ -200,7 +200,7 @@ public final class Model {
 
     /** A restore leaves out groups whose names are taken. Rooms and settings may come from later increments. */
     public void restore(List<Model> newestFirst, String source, String target, boolean undoRemovals) {
-        Model backup = newestFirst.get(newestFirst.size() - 1);
+        Model backup = newestFirst.getLast();
         Model newest = newestFirst.get(0);
         namespaces.put(target, backup.namespace(source).copy());
         List<NamespaceModel> since = newestFirst.subList(0, newestFirst.size() - 1).stream()

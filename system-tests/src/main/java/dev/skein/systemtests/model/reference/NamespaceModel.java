@@ -80,7 +80,7 @@ public final class NamespaceModel {
         homeOnly = newest.homeOnly;
         changes = newest.changes;
         compacts = newest.compacts;
-        policy = policy.looser(newestFirst.get(newestFirst.size() - 1).policy);
+        policy = policy.looser(newestFirst.getLast().policy);
     }
 
     void setPolicy(Policy next) {

@@ -57,7 +57,7 @@ public final class ChannelListReader implements AutoCloseable {
 
     /** The file's last chunk without its channels, once all were read. */
     public ExportChunk end() {
-        return sources.get(sources.size() - 1).last.toBuilder()
+        return sources.getLast().last.toBuilder()
                 .clearChannels()
                 .clearPending()
                 .clearChangedChannels()

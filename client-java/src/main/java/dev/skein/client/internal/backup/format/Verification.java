@@ -103,7 +103,7 @@ public final class Verification {
     private static void checkBodies(ShardFile file, MessageRun run) {
         try {
             for (ByteString body : run.getBodiesList()) {
-                var unused = MessageBody.parseFrom(body);
+                var _ = MessageBody.parseFrom(body);
             }
         } catch (InvalidProtocolBufferException undecodable) {
             throw file.damaged("a message of " + run.getChannel() + " cannot be decoded");

@@ -129,7 +129,7 @@ final class ChannelSearch {
             }
         }
         if (channels.size() >= batch) {
-            String last = channels.get(channels.size() - 1).getChannel();
+            String last = channels.getLast().getChannel();
             horizon = horizon == null || BYTE_ORDER.compare(last, horizon) < 0 ? last : horizon;
         }
     }

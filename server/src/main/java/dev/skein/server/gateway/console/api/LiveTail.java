@@ -167,7 +167,7 @@ public final class LiveTail implements Outlet {
                 .filter(message -> message.serial() > known || (message.ephemeral() && message.serial() == known))
                 .map(MessageJson::preview)
                 .toList());
-        sent = Math.max(sent, messages.get(messages.size() - 1).serial());
+        sent = Math.max(sent, messages.getLast().serial());
     }
 
     @Override

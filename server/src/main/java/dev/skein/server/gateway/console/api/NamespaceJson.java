@@ -76,7 +76,7 @@ final class NamespaceJson {
                         "next",
                         channels.size() < SIZE_CHANNELS
                                 ? null
-                                : channels.get(channels.size() - 1).getChannel());
+                                : channels.getLast().getChannel());
     }
 
     private static String word(Object value, String prefix) {
