@@ -36,10 +36,19 @@ public record Memory(double residentBytes, OptionalDouble heapBytes) {
         if (!Files.isExecutable(JCMD)) {
             return Double.NaN;
         }
-        Process jcmd = new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        return total(new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        // A JVM writes the histogram while its threads are stopped, so it could not read its own from a pipe.
+        Path output = Files.createTempFile("histogram", ".txt");
+        try {
+            new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.class_histogram")
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start()
+                    .onExit()
+                    .join();
+            return total(Files.readString(output, StandardCharsets.ISO_8859_1));
+        } finally {
+            Files.delete(output);
+        }
     }
 
     /** The last line of a class histogram: {@code Total}, instances, bytes. */
