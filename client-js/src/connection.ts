@@ -1,11 +1,11 @@
-import { Centrifuge, type Options } from 'centrifuge';
+import type { Centrifuge, Options } from 'centrifuge';
 import { Deferred, Semaphore } from './async.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
 import { Heartbeat, type HeartbeatTiming } from './heartbeat.js';
 import { UPLOAD_MS_PER_BYTE_MAX } from './http-socket.js';
 import { DATA_BYTES_MAX, sizeOf } from './messages.js';
 import type { Candidate } from './regions.js';
-import { adapt, expireCalls } from './sdk.js';
+import { adapt, createSdk, expireCalls } from './sdk.js';
 import type { Transport } from './transports.js';
 
 const TIMEOUT_MS = 10_000;
@@ -56,7 +56,7 @@ export class Connection {
     timing: HeartbeatTiming,
     private readonly listener: ConnectionListener,
   ) {
-    this.sdk = new Centrifuge(`${route.url.replace(/^http/, 'ws')}/connection/websocket?skein_parts=1`, {
+    this.sdk = createSdk(`${route.url.replace(/^http/, 'ws')}/connection/websocket?skein_parts=1`, {
       ...options,
       name: 'skein-js',
       timeout: TIMEOUT_MS,

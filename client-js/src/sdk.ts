@@ -1,5 +1,5 @@
 // Every use of the SDK's private members is in this file. They are why its version is pinned.
-import type { Centrifuge, Subscription } from 'centrifuge';
+import { Centrifuge, type Options, type Subscription } from 'centrifuge';
 import { ErrorCode } from './errors.js';
 
 /** Begins a part of a frame that is not the last. With nothing behind it, it only shows that the gateway is there. */
@@ -41,6 +41,24 @@ export interface SdkListener {
   greeted(greeting: Greeting): void;
   /** Bytes have arrived, perhaps not a whole frame. */
   received(): void;
+}
+
+/**
+ * Unless `debug` is set, the SDK looks for that setting in `localStorage`, which makes Node.js print a warning. So
+ * outside a page it is set, and the log is turned off instead.
+ */
+export function createSdk(url: string, options: Partial<Options>): Centrifuge {
+  if (typeof document !== 'undefined') {
+    return new Centrifuge(url, options);
+  }
+  class Quiet extends (Centrifuge as new (url: string, options: Partial<Options>) => object) {
+    _debugEnabled = false;
+
+    _debug(): void {
+      // The SDK's constructor logs before the field above is set.
+    }
+  }
+  return new Quiet(url, { ...options, debug: true }) as unknown as Centrifuge;
 }
 
 /**
