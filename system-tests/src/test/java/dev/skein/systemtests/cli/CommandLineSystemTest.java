@@ -37,7 +37,8 @@ class CommandLineSystemTest {
 
     private static final String FUNCTIONS = """
             set -o pipefail
-            run() { "$JAVA" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$@"; }
+            as_launcher=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+            run() { "$JAVA" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${as_launcher[@]}" "$@"; }
             skein() { run dev.skein.cli.SkeinCli "$@"; }
             """;
 
