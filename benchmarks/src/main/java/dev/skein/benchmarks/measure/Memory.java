@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.measure;
 
+import dev.skein.local.process.Gauges;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,12 +52,12 @@ public record Memory(double residentBytes, OptionalDouble heapBytes) {
         }
     }
 
-    /** The last line of a class histogram: {@code Total}, instances, bytes. */
+    /** The last line of a class histogram: {@code Total}, instances, bytes. Dead space is subtracted. */
     static double total(String histogram) {
         return histogram
                 .lines()
                 .filter(line -> line.startsWith("Total"))
-                .mapToDouble(line -> Double.parseDouble(line.trim().split("\\s+")[2]))
+                .mapToDouble(line -> Double.parseDouble(line.trim().split("\\s+")[2]) - Gauges.fillerBytes(histogram))
                 .findFirst()
                 .orElse(Double.NaN);
     }

@@ -18,6 +18,17 @@ class MemoryTest {
     }
 
     @Test
+    void doesNotCountDeadSpace() {
+        assertEquals(140, Memory.total("""
+                   1:            45           9000  [Ljdk.internal.vm.FillerElement; (java.base@25)
+                   2:             2            100  [B (java.base@25)
+                   3:             1             40  dev.skein.replication.catchup.Backfiller
+                   4:             1              8  jdk.internal.vm.FillerObject (java.base@25)
+                Total            49           9148
+                """));
+    }
+
+    @Test
     void saysNothingOfAHeapThatItCannotSee() {
         assertTrue(Double.isNaN(Memory.total("1: Unable to open socket file\n")));
     }

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 public final class Gauges {
 
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
+    private static final Pattern HISTOGRAM_FILLER =
+            Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +(?:\\[L)?jdk\\.internal\\.vm\\.Filler");
     private static final Pattern READ_CHARACTERS = Pattern.compile("rchar: (\\d+)");
     private static final Pattern DU_TOTAL = Pattern.compile("(?m)^(\\d+)\\s+total$");
 
@@ -22,7 +24,17 @@ public final class Gauges {
     /** Bytes of reachable objects. The class histogram begins with a full collection. */
     public static long liveHeapBytes(long pid) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        return number(HISTOGRAM_TOTAL, output(List.of(jcmd, Long.toString(pid), "GC.class_histogram")));
+        String histogram = output(List.of(jcmd, Long.toString(pid), "GC.class_histogram"));
+        return number(HISTOGRAM_TOTAL, histogram) - fillerBytes(histogram);
+    }
+
+    /** The dead space that a full collection has not compacted. A class histogram counts it as objects. */
+    public static long fillerBytes(String histogram) {
+        return HISTOGRAM_FILLER
+                .matcher(histogram)
+                .results()
+                .mapToLong(row -> Long.parseLong(row.group(1)))
+                .sum();
     }
 
     /** Bytes that the process has read since it started, from files and sockets, cached or not. */
