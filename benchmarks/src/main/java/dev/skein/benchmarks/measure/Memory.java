@@ -52,13 +52,12 @@ public record Memory(double residentBytes, OptionalDouble heapBytes) {
         }
     }
 
-    /** The last line of a class histogram: {@code Total}, instances, bytes. Dead space is subtracted. */
+    /** Not a number if this is no class histogram, as for a server that is no Java process. */
     static double total(String histogram) {
-        return histogram
-                .lines()
-                .filter(line -> line.startsWith("Total"))
-                .mapToDouble(line -> Double.parseDouble(line.trim().split("\\s+")[2]) - Gauges.fillerBytes(histogram))
-                .findFirst()
-                .orElse(Double.NaN);
+        try {
+            return Gauges.reachableBytes(histogram);
+        } catch (IOException noHistogram) {
+            return Double.NaN;
+        }
     }
 }

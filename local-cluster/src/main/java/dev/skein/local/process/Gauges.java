@@ -24,17 +24,17 @@ public final class Gauges {
     /** Bytes of reachable objects. The class histogram begins with a full collection. */
     public static long liveHeapBytes(long pid) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        String histogram = output(List.of(jcmd, Long.toString(pid), "GC.class_histogram"));
-        return number(HISTOGRAM_TOTAL, histogram) - fillerBytes(histogram);
+        return reachableBytes(output(List.of(jcmd, Long.toString(pid), "GC.class_histogram")));
     }
 
-    /** The dead space that a full collection has not compacted. A class histogram counts it as objects. */
-    public static long fillerBytes(String histogram) {
-        return HISTOGRAM_FILLER
+    /** A class histogram's total without its filler objects, which are dead space that was not compacted. */
+    public static long reachableBytes(String histogram) throws IOException {
+        long filler = HISTOGRAM_FILLER
                 .matcher(histogram)
                 .results()
                 .mapToLong(row -> Long.parseLong(row.group(1)))
                 .sum();
+        return number(HISTOGRAM_TOTAL, histogram) - filler;
     }
 
     /** Bytes that the process has read since it started, from files and sockets, cached or not. */
