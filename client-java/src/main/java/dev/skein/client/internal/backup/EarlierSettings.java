@@ -16,29 +16,31 @@ import java.util.function.Consumer;
  */
 final class EarlierSettings {
 
-    private final List<NamespaceRecord> records;
+    private final List<NamespaceVersion> versions;
     private final long untilMillis;
 
-    /** By position in the records. The one nearest the restored time comes last, and so prevails. */
+    /** By position in the versions. The one nearest the restored time comes last, and so prevails. */
     private final Map<Integer, NamespaceRecord> beforeRecovery = new TreeMap<>(Comparator.reverseOrder());
 
-    /** @param records the namespace in each increment, oldest first */
-    EarlierSettings(List<NamespaceRecord> records, long untilMillis) {
-        this.records = records;
+    /** @param versions the namespace in each increment, oldest first */
+    EarlierSettings(List<NamespaceVersion> versions, long untilMillis) {
+        this.versions = versions;
         this.untilMillis = untilMillis;
     }
 
     /**
      * Finds the recoveries of one shard.
      *
-     * @param files its file for each of the records
+     * @param files its file for each of the versions
      * @param first the first of them that the restore reads
      */
     void addShard(List<ShardFile> files, ShardFile first) {
         for (int i = files.indexOf(first) + 1; i < files.size(); i++) {
-            if (files.get(i).epoch() != files.get(i - 1).epoch()
-                    && files.get(i).record().getTimeMs() > untilMillis) {
-                beforeRecovery.put(i - 1, records.get(i - 1));
+            // A recovery can set the log time back.
+            long copiedMillis =
+                    Math.max(files.get(i).record().getTimeMs(), versions.get(i).timeMillis());
+            if (files.get(i).epoch() != files.get(i - 1).epoch() && copiedMillis > untilMillis) {
+                beforeRecovery.put(i - 1, versions.get(i - 1).record());
             }
         }
     }

@@ -205,8 +205,7 @@ record RestorePlan(
         List<Long> times = generation.stream().map(NamespaceVersion::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         int lastIncrement = 0;
-        EarlierSettings earlier = new EarlierSettings(
-                generation.stream().map(NamespaceVersion::record).toList(), until);
+        EarlierSettings earlier = new EarlierSettings(generation, until);
         for (int shard = 0; shard < version.files().size(); shard++) {
             int number = shard;
             String label = name + "/" + shard;

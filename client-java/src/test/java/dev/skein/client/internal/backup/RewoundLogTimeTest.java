@@ -9,11 +9,13 @@ import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
+import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.replication.v1.ExportChunk;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,24 @@ class RewoundLogTimeTest {
 
         assertTrue(lost.removesFrom(returned, RestoreOptions.defaults().withUntil(Instant.ofEpochMilli(250))));
         assertFalse(lost.removesFrom(returned, RestoreOptions.defaults().withUntil(Instant.ofEpochMilli(300))));
+    }
+
+    @Test
+    void theSettingsFromBeforeTheRecoveryApply() {
+        List<ShardFile> files = List.of(fullCopy(1, 200), fullCopy(2, 100));
+        NamespaceRecord.Builder before = NamespaceRecord.newBuilder();
+        before.addGroupsBuilder().getSpecBuilder().setName("lost");
+        EarlierSettings settings = new EarlierSettings(
+                List.of(
+                        new NamespaceVersion(1, 210, before.build(), files.subList(0, 1)),
+                        version(0, 300, files.get(1))),
+                250);
+        List<ConsumerGroup> groups = new ArrayList<>();
+
+        settings.addShard(files, files.getFirst());
+        settings.preferGroupsIn(groups, _ -> {});
+
+        assertEquals(before.getGroupsList(), groups);
     }
 
     private static NamespaceVersion version(long epoch, long incrementMillis, ShardFile file) {
