@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import dev.skein.client.internal.backup.SharedSerials.Unrecorded;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.proto.client.v1.GapCause;
@@ -50,14 +51,18 @@ final class EpochChange {
      * @param later the files of a later epoch, from its full copy on
      */
     EpochChange(List<ShardFile> earlier, List<ShardFile> later) {
-        this(earlier, Optional.empty(), later, channel -> true);
+        this(earlier, Optional.empty(), later, channel -> true, Unrecorded.NONE);
     }
 
     private EpochChange(
-            List<ShardFile> earlier, Optional<ShardFile> origin, List<ShardFile> later, Predicate<String> channels) {
+            List<ShardFile> earlier,
+            Optional<ShardFile> origin,
+            List<ShardFile> later,
+            Predicate<String> channels,
+            Unrecorded unrecorded) {
         this.before = earlier.getLast();
         this.origin = origin.orElse(before);
-        this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels);
+        this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels, unrecorded);
         this.tails = origin.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
         this.laterFiles = later;
         this.full = later.get(0);
@@ -71,9 +76,18 @@ final class EpochChange {
      * @param origin the last file that precedes the other namespace; the earlier files end with it, or continue it
      */
     static EpochChange toNamespace(
-            List<ShardFile> earlier, ShardFile origin, List<ShardFile> later, int shard, int shards) {
+            List<ShardFile> earlier,
+            ShardFile origin,
+            List<ShardFile> later,
+            int shard,
+            int shards,
+            Unrecorded unrecorded) {
         return new EpochChange(
-                earlier, Optional.of(origin), later, channel -> ChannelHash.shardOf(channel, shards) == shard);
+                earlier,
+                Optional.of(origin),
+                later,
+                channel -> ChannelHash.shardOf(channel, shards) == shard,
+                unrecorded);
     }
 
     /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
@@ -110,6 +124,12 @@ final class EpochChange {
         join((old, shared, later) ->
                 lost.add(Math.max(0, old.getLastSerial() - Math.max(shared, old.getFirstSerial() - 1))));
         return lost.sum();
+    }
+
+    /** The last serial that the times of its messages show to be shared; 0 if the recorded prefix has them all. */
+    long unrecordedSerial(String channel) {
+        Tail tail = tails.get().get(channel);
+        return tail == null ? 0 : tail.shared;
     }
 
     /** Whether the recovery has certainly lost messages of the old epoch. */

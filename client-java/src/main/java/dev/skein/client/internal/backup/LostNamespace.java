@@ -2,12 +2,16 @@ package dev.skein.client.internal.backup;
 
 import com.google.common.collect.Lists;
 import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.internal.backup.SharedSerials.Unrecorded;
 import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.proto.backup.v1.ShardRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,22 +60,46 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
 
     /** Leads from a shard of the earlier namespace to each shard of the lost one. */
     Stream<EpochChange> changesFrom(int shard, RestorePlan.Shard restored) {
-        ShardFile old = ShardFile.linked(filesOf(returned, shard)).stream()
-                .filter(file ->
-                        file.record().getTimeMs() <= restored.last().record().getTimeMs())
-                .reduce((earlier, later) -> later)
+        List<ShardFile> files = ShardFile.linked(filesOf(returned, shard));
+        ShardRecord end = restored.last().record();
+        ShardFile old = files.stream()
+                .filter(file -> file.record().equals(end))
+                .findFirst()
+                .or(() -> files.reversed().stream()
+                        .filter(file -> file.record().getTimeMs() <= end.getTimeMs())
+                        .findFirst())
                 .orElseThrow();
+        Unrecorded unrecorded = unrecorded(files, old.epoch());
         Set<Long> epochs = new HashSet<>();
         return versions()
                 .filter(each -> epochs.add(each.record().getEpoch()))
-                .flatMap(each -> changes(restored.files(), old, each));
+                .flatMap(each -> changes(restored.files(), old, each, unrecorded));
     }
 
-    private Stream<EpochChange> changes(List<ShardFile> restored, ShardFile old, NamespaceVersion lost) {
+    /** The lost namespace may have been copied from another history of the shard than the restored one. */
+    private static Unrecorded unrecorded(List<ShardFile> files, long restoredEpoch) {
+        List<Long> epochs = files.stream().map(ShardFile::epoch).toList();
+        Map<Long, EpochChange> recoveries = new HashMap<>();
+        for (long other : new HashSet<>(epochs)) {
+            if (other != restoredEpoch) {
+                int end = Math.min(epochs.lastIndexOf(other), epochs.lastIndexOf(restoredEpoch));
+                int full = Math.max(epochs.indexOf(other), epochs.indexOf(restoredEpoch));
+                recoveries.put(other, new EpochChange(files.subList(0, end + 1), List.of(files.get(full))));
+            }
+        }
+        return (channel, epoch) -> {
+            EpochChange recovery = recoveries.get(epoch);
+            return recovery == null ? 0 : recovery.unrecordedSerial(channel);
+        };
+    }
+
+    private Stream<EpochChange> changes(
+            List<ShardFile> restored, ShardFile old, NamespaceVersion lost, Unrecorded unrecorded) {
         int shards = lost.files().size();
         return IntStream.range(0, shards).mapToObj(number -> {
             List<ShardFile> files = ShardFile.linked(filesOf(lost, number));
-            return EpochChange.toNamespace(restored, old, ShardHistory.chain(files, files.size() - 1), number, shards);
+            return EpochChange.toNamespace(
+                    restored, old, ShardHistory.chain(files, files.size() - 1), number, shards, unrecorded);
         });
     }
 

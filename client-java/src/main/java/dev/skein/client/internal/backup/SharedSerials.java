@@ -32,7 +32,16 @@ final class SharedSerials {
      */
     record Share(long recorded, long assumed, long laterSerial) {}
 
+    /** What the earlier history shares with another epoch, beyond what a recovery recorded. */
+    @FunctionalInterface
+    interface Unrecorded {
+        Unrecorded NONE = (_, _) -> 0;
+
+        long lastSerial(String channel, long epoch);
+    }
+
     private final List<ShardFile> earlier;
+    private final Unrecorded unrecorded;
     private final long epoch;
     private final ShardFile full;
     private final Predicate<String> channels;
@@ -48,7 +57,9 @@ final class SharedSerials {
      * @param full the first file of the later history
      * @param channels those that this file can have
      */
-    SharedSerials(List<ShardFile> earlier, long epoch, ShardFile full, Predicate<String> channels) {
+    SharedSerials(
+            List<ShardFile> earlier, long epoch, ShardFile full, Predicate<String> channels, Unrecorded unrecorded) {
+        this.unrecorded = unrecorded;
         this.earlier = earlier;
         this.epoch = epoch;
         this.full = full;
@@ -155,6 +166,10 @@ final class SharedSerials {
         long recorded = old.getEpochsList().stream()
                 .mapToLong(common -> Math.min(common.getSerial(), serialIn(later, common.getEpoch())))
                 .reduce(serialIn(later, epoch), Math::max);
+        for (Position source : later.getEpochsList()) {
+            long kept = unrecorded.lastSerial(old.getChannel(), source.getEpoch());
+            recorded = Math.max(recorded, Math.min(source.getSerial(), kept));
+        }
         // A channel that was used again records the floor at the recovery. That is higher only if nothing was lost.
         long assumed = limit > recorded && recorded <= earlierSummary.get().getSerialFloor()
                 ? Math.max(recorded, Math.min(limit, later.getFirstSerial() - 1))
