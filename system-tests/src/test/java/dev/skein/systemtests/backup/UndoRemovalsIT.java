@@ -395,6 +395,31 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
+    void aSerialIsNotAssignedAgainIfItsChannelWasForgottenLater() {
+        createNamespace(NamespaceSpec.named("idle")
+                .withShards(1)
+                .withRetention(Retention.unlimited().withForgetChannelsAfter(Duration.ofSeconds(1))));
+        publish("idle:a", "one");
+        create("idle");
+        publish("idle:a", "two");
+        Instant until = moment();
+        publish("idle:a", "later");
+        create("idle");
+        await(client.deletions().delete(Deletion.purgeBefore("idle:a", 4)));
+        eventually(
+                Duration.ofMinutes(1),
+                () -> assertEquals(
+                        3, client.blocking().describeChannel("idle:unused").lastSerial()));
+        create("idle");
+
+        restore(RESTORE.withNewName("idle-copy").withUntil(until));
+
+        // The copy may forget the empty channel too, and then continues above serial 3.
+        long serial = publish("idle-copy:a", "fresh").serial();
+        assertTrue(serial >= 3, "serial " + serial);
+    }
+
+    @Test
     void notesCountUncopiedMessagesOnceAndTellOfForgottenChannels() {
         createNamespace(NamespaceSpec.named("gone")
                 .withShards(1)

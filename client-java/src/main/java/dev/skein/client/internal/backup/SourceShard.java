@@ -142,14 +142,11 @@ final class SourceShard implements AutoCloseable {
             }
         }
         boolean withRemovals = plan.removals().equals(Optional.of(last));
+        leftOut.forEach((channel, assigned) -> target.accept(ChannelState.newBuilder()
+                .setChannel(channel)
+                .setLastSerial(assigned)
+                .build()));
         return last.forEachChannel(channel -> {
-            Long assigned = leftOut.remove(channel.getChannel());
-            if (assigned != null) {
-                target.accept(ChannelState.newBuilder()
-                        .setChannel(channel.getChannel())
-                        .setLastSerial(assigned)
-                        .build());
-            }
             ChannelState.Builder cut = channel.toBuilder().clearLastSerial();
             target.accept(
                     (withRemovals ? cut : cut.clearGaps().clearFirstSerial().clearTrimmedTimeMs()).build());
