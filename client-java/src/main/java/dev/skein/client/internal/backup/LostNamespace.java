@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.SharedSerials.Unrecorded;
 import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.proto.backup.v1.ShardRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,14 +60,11 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
     /** Leads from a shard of the earlier namespace to each shard of the lost one. */
     Stream<EpochChange> changesFrom(int shard, RestorePlan.Shard restored) {
         List<ShardFile> files = ShardFile.linked(filesOf(returned, shard));
-        ShardRecord end = restored.last().record();
+        // A restored file that is not among them follows the lost namespace.
         ShardFile old = files.stream()
-                .filter(file -> file.record().equals(end))
+                .filter(file -> file.record().equals(restored.last().record()))
                 .findFirst()
-                .or(() -> files.reversed().stream()
-                        .filter(file -> file.record().getTimeMs() <= end.getTimeMs())
-                        .findFirst())
-                .orElseThrow();
+                .orElse(files.getLast());
         Unrecorded unrecorded = unrecorded(files, old.epoch());
         Set<Long> epochs = new HashSet<>();
         return versions()

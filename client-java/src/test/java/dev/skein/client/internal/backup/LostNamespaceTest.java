@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,15 +43,31 @@ class LostNamespaceTest {
         NamespaceVersion returned = version(1, histories.get(1));
         LostNamespace lost = new LostNamespace(
                 returned, List.of(version(LOST_EPOCH, file(LOST_EPOCH, copy)), returned, version(1, histories.get(0))));
-        Optional<ShardFile> last = Optional.of(histories.get(restored - 1));
-        var plan = new RestorePlan.Shard(last.stream().toList(), last, last, List.of(), 0, Optional.empty());
 
+        assertEquals(List.of(lastDeleted), gapEnds(lost, histories.get(restored - 1)));
+    }
+
+    @Test
+    void itsDeletionsApplyToACopyWhoseLogTimePrecedesEveryEarlierFile() {
+        ChannelState.Builder copy = channel();
+        copy.addEpochsBuilder().setEpoch(1).setSerial(3);
+        copy.addGapsBuilder().setFirstSerial(1).setLastSerial(1).setCause(GapCause.GAP_CAUSE_DELETED);
+        ShardFile rewound = file(2, channel(), 10, 20);
+        LostNamespace lost = new LostNamespace(
+                version(1, rewound),
+                List.of(version(LOST_EPOCH, file(LOST_EPOCH, copy)), version(1, file(1, channel(), 10, 20, 30))));
+
+        assertEquals(List.of(1L), gapEnds(lost, rewound));
+    }
+
+    private static List<Long> gapEnds(LostNamespace lost, ShardFile restored) {
+        Optional<ShardFile> last = Optional.of(restored);
+        var plan = new RestorePlan.Shard(List.of(restored), last, last, List.of(), 0, Optional.empty());
         List<Long> ends = new ArrayList<>();
         lost.changesFrom(0, plan)
                 .forEach(change -> change.forEachRemoval(
                         state -> state.getGapsList().forEach(gap -> ends.add(gap.getLastSerial()))));
-
-        assertEquals(List.of(lastDeleted), ends);
+        return ends;
     }
 
     private static ChannelState.Builder channel() {
