@@ -9,5 +9,8 @@ public final class RestoreLimits {
      */
     public static final int PENDING_CHANNELS_MAX = 16_384;
 
+    /** Forced recoveries whose times a shard or the control group remembers for backups. Reached: the oldest goes. */
+    public static final int RECOVERIES_MAX = 16;
+
     private RestoreLimits() {}
 }

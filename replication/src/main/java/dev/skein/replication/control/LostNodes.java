@@ -1,6 +1,7 @@
 package dev.skein.replication.control;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.RestoreLimits;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
@@ -78,8 +79,14 @@ public final class LostNodes {
         next.clearControlVoters().addAllControlVoters(removal.getControlVotersList());
     }
 
-    static void controlRecovered(ControlState.Builder next) {
+    static void controlRecovered(ControlState.Builder next, long timeMillis) {
         next.getNamespacesBuilderList()
                 .forEach(namespace -> namespace.setVersion(namespace.getVersion() + VERSION_JUMP));
+        if (FeatureGate.level(next) >= FeatureLevel.CROWDS) {
+            List<Long> earlier = next.getRecoveriesMsList().stream()
+                    .skip(Math.max(0, next.getRecoveriesMsCount() + 1 - RestoreLimits.RECOVERIES_MAX))
+                    .toList();
+            next.clearRecoveriesMs().addAllRecoveriesMs(earlier).addRecoveriesMs(timeMillis);
+        }
     }
 }

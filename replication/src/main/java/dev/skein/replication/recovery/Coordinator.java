@@ -260,11 +260,16 @@ public final class Coordinator {
 
     private ForcedGroup forceShard(GroupSurvey shard, GroupRecovery.Builder report) {
         report.setEpoch(config.random().nextLong() >>> 1 | 1);
-        // Without a time: the entries that move behind this one keep their own.
-        ShardEntry first = Mutation.RECOVERY_KEEPS_EPOCH.isOn()
-                ? ShardEntry.newBuilder().setTimeMs(1).build()
-                : ShardEntry.newBuilder().setNewEpoch(report.getEpoch()).build();
-        return shard.force(shard.committedIndex(), first.toByteString(), fallback(shard));
+        // Without a log time: the entries that move behind this one keep their own.
+        ShardEntry.Builder first = Mutation.RECOVERY_KEEPS_EPOCH.isOn()
+                ? ShardEntry.newBuilder().setTimeMs(1)
+                : ShardEntry.newBuilder().setNewEpoch(report.getEpoch());
+        if (FeatureGate.level(census.state()) >= FeatureLevel.CROWDS) {
+            first.getRecoveryBuilder()
+                    .setEpoch(report.getEpoch())
+                    .setTimeMs(config.time().wallMillis());
+        }
+        return shard.force(shard.committedIndex(), first.build().toByteString(), fallback(shard));
     }
 
     private ForcedGroup forceControl(GroupSurvey control) {

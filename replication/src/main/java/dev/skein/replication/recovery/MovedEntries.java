@@ -29,12 +29,21 @@ final class MovedEntries {
         follow(parse(bytes));
     }
 
-    /** Empty for the start of an earlier recovery's epoch, because a node that is lost now may have served that. */
+    /**
+     * An earlier recovery's epoch does not begin again, because a node that is lost now may have served it. Only the
+     * date of that recovery is kept; the result is empty if it has none.
+     */
     Optional<ByteBuffer> move(ByteBuffer bytes) {
         ShardEntry entry = parse(bytes);
         follow(entry);
         if (entry.getNewEpoch() != 0) {
-            return Optional.empty();
+            return entry.hasRecovery()
+                    ? Optional.of(entry.toBuilder()
+                            .clearNewEpoch()
+                            .build()
+                            .toByteString()
+                            .asReadOnlyByteBuffer())
+                    : Optional.empty();
         }
         ShardEntry.Builder moved = entry.toBuilder();
         if (entry.hasRemoval() && entry.getRemoval().getEpoch() == epoch) {

@@ -158,6 +158,9 @@ final class ShardState {
             adopt(entry.policy());
         }
         tails.broken |= progress.beginEpoch(entry.newEpoch());
+        if (entry.recovery() != null) {
+            progress.record(entry.recovery());
+        }
         consumerOutcomes = entry.consumers().isEmpty()
                 ? List.of()
                 : entry.consumers().stream().map(consumers::apply).toList();

@@ -159,6 +159,7 @@ class GroupRulesTest {
         apply(ControlCommand.newBuilder().setControlRecovered(ControlRecovered.getDefaultInstance()));
 
         assertEquals(0, machine.state().getGroupsVersion());
+        assertEquals(0, machine.state().getRecoveriesMsCount());
     }
 
     @Test

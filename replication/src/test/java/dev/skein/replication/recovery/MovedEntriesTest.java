@@ -54,6 +54,16 @@ class MovedEntriesTest {
         assertEquals(Optional.of(deletion(0)), entries.move(deletion(9)));
     }
 
+    @Test
+    void anEarlierRecoveryKeepsItsDate() {
+        ShardEntry.Builder dated = ShardEntry.newBuilder();
+        dated.getRecoveryBuilder().setEpoch(9).setTimeMs(1_000);
+
+        assertEquals(
+                Optional.of(bytes(dated)),
+                new MovedEntries(7).move(bytes(dated.clone().setNewEpoch(9))));
+    }
+
     private static ByteBuffer policy(long epoch) {
         return bytes(ShardEntry.newBuilder().setPolicy(ShardPolicy.newBuilder().setEpoch(epoch)));
     }

@@ -70,6 +70,9 @@ final class RandomCommands {
             addLetter(entry);
         } else if (choice == 20 && hasLevel(FeatureLevel.DELETION)) {
             entry.setNewEpoch(100 + ++epochs);
+            if (hasLevel(FeatureLevel.CROWDS)) {
+                entry.getRecoveryBuilder().setEpoch(entry.getNewEpoch()).setTimeMs(shard.now);
+            }
         }
         if (hasLevel(FeatureLevel.CROWDS)) {
             addLimits(entry);

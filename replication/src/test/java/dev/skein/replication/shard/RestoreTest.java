@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.RestoreLimits;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.error.v1.Reason;
@@ -19,6 +20,7 @@ import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.ShardRecovery;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ReplicationException;
@@ -26,6 +28,7 @@ import dev.skein.replication.ShardExport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -191,6 +194,26 @@ final class RestoreTest {
                 third.extent(HALL).ancestors());
         assertEquals(OptionalLong.of(0), third.extent("default:unused").sharedWith(1));
         assertEquals(OptionalLong.empty(), third.extent(ROOM).sharedWith(9));
+    }
+
+    @Test
+    void anExportHasTheLastRecoveriesInTheOrderOfTheirTimes() {
+        List<ShardRecovery> recoveries = LongStream.rangeClosed(0, RestoreLimits.RECOVERIES_MAX)
+                .mapToObj(i -> ShardRecovery.newBuilder()
+                        .setEpoch(50 - i)
+                        .setTimeMs(100 + i)
+                        .build())
+                .toList();
+        source.publish("a");
+
+        // A later recovery moves the entries of earlier ones behind its own.
+        recoveries
+                .reversed()
+                .forEach(each -> source.shard.apply(ShardEntry.newBuilder().setRecovery(each)));
+
+        assertEquals(
+                recoveries.subList(1, recoveries.size()),
+                source.export(0).getLast().getRecoveriesList());
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.proto.replication.v1.ShardRecovery;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.SectionView;
@@ -39,6 +40,7 @@ public final class EntryView {
     private @Nullable Removal removal;
     private @Nullable ImportBatch restore;
     private @Nullable LetterCommand letters;
+    private @Nullable ShardRecovery recovery;
     private long newEpoch;
 
     private final ByteRange range;
@@ -95,6 +97,10 @@ public final class EntryView {
     /** 0: none. */
     public long newEpoch() {
         return newEpoch;
+    }
+
+    public @Nullable ShardRecovery recovery() {
+        return recovery;
     }
 
     public int sections() {
@@ -168,6 +174,9 @@ public final class EntryView {
         } else if (field == ShardEntry.LETTERS_FIELD_NUMBER) {
             letters = LetterCommand.parseFrom(value.toByteString());
             checkKnown("a dead-letter command", letters);
+        } else if (field == ShardEntry.RECOVERY_FIELD_NUMBER) {
+            recovery = ShardRecovery.parseFrom(value.toByteString());
+            checkKnown("a shard entry's recovery", recovery);
         } else {
             throw unknown("a shard entry", field);
         }

@@ -102,7 +102,7 @@ final class ExportReader implements ShardExport {
         if (throughIndex < progress.index) {
             addRuns(chunk, bytesMax);
         } else if (!ids().addTo(chunk, bytesMax) && addChannels(chunk, bytesMax)) {
-            chunk.setEnd(summary());
+            chunk.setEnd(summary()).addAllRecoveries(progress.recoveries);
         }
         return chunk.setThroughIndex(throughIndex)
                 .setLastIndex(progress.index)

@@ -2,10 +2,13 @@ package dev.skein.replication.shard.row;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.RestoreLimits;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.proto.replication.v1.ShardRecovery;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.store.StoreReader;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,9 @@ public final class Progress {
     /** Newest first; immutable. */
     public List<Ancestor> ancestors = List.of();
 
+    /** Oldest first; immutable. Unlike the ancestors, it has the epochs of which no entry was known to be committed. */
+    public List<ShardRecovery> recoveries = List.of();
+
     public static Progress of(StoreReader store) {
         return read(store.get(Keys.meta()));
     }
@@ -98,8 +104,7 @@ public final class Progress {
                 .number(trimmedBelow)
                 .number(idsForgottenBelow)
                 .bytes(policy.toByteString());
-        boolean extended =
-                hasGaps || removals != 0 || importedThrough != 0 || !ancestors.isEmpty() || expiryWatermark != 0;
+        boolean extended = hasGaps || removals != 0 || importedThrough != 0 || !ancestors.isEmpty() || hasLateFields();
         if (isBounded() || extended) {
             row.number(serialFloor).number(floorTime).number(uncheckedFrom);
         }
@@ -113,12 +118,21 @@ public final class Progress {
         row.number(hasGaps ? 1 : 0).number(removals).number(importedThrough).number(importedSerial);
         row.number(era).number(ancestors.size());
         ancestors.forEach(each -> row.fixed(each.epoch()).number(each.era()).number(each.serialFloor()));
-        if (expiryWatermark != 0 || ancestors.stream().anyMatch(Ancestor::hasEnd)) {
+        if (hasLateFields() || ancestors.stream().anyMatch(Ancestor::hasEnd)) {
             ancestors.forEach(each -> row.signed(each.endIndex()).signed(each.endShardSerial()));
         }
-        if (expiryWatermark != 0) {
+        if (hasLateFields()) {
             row.number(expiryWatermark);
         }
+        if (!recoveries.isEmpty()) {
+            row.number(recoveries.size());
+            recoveries.forEach(each -> row.fixed(each.getEpoch()).number(each.getTimeMs()));
+        }
+    }
+
+    /** Whether the row reaches beyond the ancestors, and so needs all the optional fields before that. */
+    private boolean hasLateFields() {
+        return expiryWatermark != 0 || !recoveries.isEmpty();
     }
 
     private void readDeletionState(RowReader reader) {
@@ -136,6 +150,14 @@ public final class Progress {
         }
         ancestors = List.copyOf(read);
         expiryWatermark = reader.hasMore() ? reader.number() : 0;
+        List<ShardRecovery> recorded = new ArrayList<>();
+        for (int left = reader.hasMore() ? reader.count(Long.BYTES) : 0; left > 0; left--) {
+            recorded.add(ShardRecovery.newBuilder()
+                    .setEpoch(reader.fixedLong())
+                    .setTimeMs(reader.number())
+                    .build());
+        }
+        recoveries = List.copyOf(recorded);
     }
 
     public AppliedPoint point() {
@@ -175,6 +197,16 @@ public final class Progress {
         policy = policy.toBuilder().setEpoch(next).build();
         digest.add(next);
         return true;
+    }
+
+    /** Remembers a forced recovery. The entry of an earlier one follows a later one's if that has moved it. */
+    public void record(ShardRecovery recovery) {
+        List<ShardRecovery> all = Stream.concat(recoveries.stream(), Stream.of(recovery))
+                .distinct()
+                .sorted(Comparator.comparingLong(ShardRecovery::getTimeMs))
+                .toList();
+        recoveries = List.copyOf(all.subList(Math.max(0, all.size() - RestoreLimits.RECOVERIES_MAX), all.size()));
+        digest.add(recovery.getTimeMs());
     }
 
     /** Adds an epoch of a backup as the oldest ancestor, unless it is known or there are too many. */
