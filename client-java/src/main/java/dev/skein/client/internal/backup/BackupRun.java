@@ -15,6 +15,7 @@ import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
+import dev.skein.proto.backup.v1.ControlPosition;
 import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.Manifest;
@@ -60,9 +61,15 @@ final class BackupRun {
     BackupReport run() {
         BeginBackupResponse cluster = calls.beginBackup(options.namespaces());
         List<Namespace> namespaces = select(cluster.getNamespacesList());
-        record(cluster, namespaces.stream().filter(each -> !each.hasBackupMs()).toList(), 0);
+        if (!cluster.getWithoutControlLeader()) {
+            record(
+                    cluster,
+                    namespaces.stream().filter(each -> !each.hasBackupMs()).toList(),
+                    0);
+        }
         Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
+            refuseOlderState(cluster, writer.backup());
             Map<String, ShardFile> latest = writer.backup().read(BackupRun::latestFiles);
             IncrementWriter increment = writer.nextIncrement();
             Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
@@ -77,6 +84,9 @@ final class BackupRun {
                         .setSpec(namespace.getSpec())
                         .setEpoch(namespace.getEpoch())
                         .setCreatedMs(namespace.getCreatedMs());
+                if (cluster.hasControl()) {
+                    record.setControl(cluster.getControl());
+                }
                 cluster.getGroupsList().stream()
                         .filter(group -> group.getNamespace().equals(name(namespace)))
                         .forEach(record::addGroups);
@@ -91,6 +101,28 @@ final class BackupRun {
                     .report();
             record(cluster, namespaces, cluster.getTimeMs());
             return report;
+        }
+    }
+
+    /** A restore takes its settings and its list of namespaces from the last increment, so those must not go back. */
+    private static void refuseOlderState(BeginBackupResponse cluster, BackupDirectory backup) {
+        if (!cluster.getWithoutControlLeader() || backup.catalog().getIncrements() == 0) {
+            return;
+        }
+        ControlPosition now = cluster.getControl();
+        for (NamespaceRecord record :
+                backup.read(BackupDirectory::lastIncrement).namespaces()) {
+            ControlPosition known = record.getControl();
+            if (now.getVersion() < known.getVersion()
+                    && known.getRecoveriesMsList().containsAll(now.getRecoveriesMsList())) {
+                String text = Checks.text(
+                                "version of the node's cluster state",
+                                now.getVersion(),
+                                "at least " + known.getVersion() + ", which the backup has")
+                        + "; the node has no leader of the control group: use another node or another backup"
+                        + " directory, or recover first";
+                throw new SkeinException(Reason.NO_LEADER, text, RetryAdvice.NEVER, Map.of());
+            }
         }
     }
 

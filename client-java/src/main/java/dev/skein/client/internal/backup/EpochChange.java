@@ -63,15 +63,15 @@ final class EpochChange {
         this.before = earlier.getLast();
         this.origin = origin.orElse(before);
         this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels, unrecorded);
-        this.tails = origin.isPresent() ? Map::of : Suppliers.memoize(this::readTails);
+        this.tails = Suppliers.memoize(origin.isPresent() ? this::copiedTails : this::readTails);
         this.laterFiles = later;
         this.full = later.get(0);
         this.after = later.getLast();
     }
 
     /**
-     * The change to one shard of another namespace. If that was restored from this one, it records exactly what they
-     * share. Otherwise they share nothing.
+     * The change to one shard of another namespace. If that was restored from this history, it records exactly what
+     * they share. If it was created empty, they share nothing.
      *
      * @param origin the last file that precedes the other namespace; the earlier files end with it, or continue it
      */
@@ -124,12 +124,6 @@ final class EpochChange {
         join((old, shared, later) ->
                 lost.add(Math.max(0, old.getLastSerial() - Math.max(shared, old.getFirstSerial() - 1))));
         return lost.sum();
-    }
-
-    /** The last serial that the times of its messages show to be shared; 0 if the recorded prefix has them all. */
-    long unrecordedSerial(String channel) {
-        Tail tail = tails.get().get(channel);
-        return tail == null ? 0 : tail.shared;
     }
 
     /** Whether the recovery has certainly lost messages of the old epoch. */
@@ -225,17 +219,20 @@ final class EpochChange {
         return revived;
     }
 
-    /** The messages of the old epoch whose serials the later one has removed, when it may have shared them. */
-    Shortfall maybeRemoved() {
-        Shortfall unknown = new Shortfall();
-        join((old, shared, later) -> {
-            Tail tail = tails.get().get(old.getChannel());
-            if (tail != null) {
-                long last = Math.min(old.getLastSerial(), tail.firstNew - 1);
-                unknown.add(old.getChannel(), count(removed(later), Math.max(shared + 1, old.getFirstSerial()), last));
-            }
-        });
-        return unknown;
+    /** Counts the messages of the old epoch whose serials the later one has removed, when it may have shared them. */
+    void countMaybeRemoved(Shortfall target) {
+        try (ChannelCursor cursor = new ChannelCursor(Optional.of(before))) {
+            join((old, shared, later) -> {
+                Tail tail = tails.get().get(old.getChannel());
+                if (tail != null) {
+                    RangeSet<Long> gone = removed(later);
+                    gone.removeAll(removed(cursor.find(old.getChannelBytes())));
+                    target.add(
+                            old.getChannel(),
+                            count(gone, shared + 1, Math.min(old.getLastSerial(), tail.firstNew - 1)));
+                }
+            });
+        }
     }
 
     /**
@@ -260,7 +257,9 @@ final class EpochChange {
 
     /** Whether the later file shows that the shard had moved on from the earlier one at a time. */
     boolean hasContinuedAt(long timeMillis) {
-        if (!isRewound(before, after) && after.record().getTimeMs() <= timeMillis) {
+        boolean recorded = before.namespaceEpoch() == after.namespaceEpoch()
+                && after.endOfEpoch(before.epoch()).stream().anyMatch(time -> time <= timeMillis);
+        if (recorded || (!isRewound(before, after) && after.record().getTimeMs() <= timeMillis)) {
             return true;
         }
         try (ShardFileReader runs = after.runs()) {
@@ -320,6 +319,17 @@ final class EpochChange {
                 visitor.visit(old, tail == null ? share.assumed() : tail.shared, cursor.find(old.getChannelBytes()));
             });
         }
+    }
+
+    /** Another namespace may have been copied from a history that shares an unknown part with the old epoch. */
+    private Map<String, Tail> copiedTails() {
+        Map<String, Tail> found = new HashMap<>();
+        shares.forEach((old, share) -> {
+            if (share.possible() > share.assumed()) {
+                found.put(old.getChannel(), new Tail(share.assumed(), share.possible() + 1));
+            }
+        });
+        return found;
     }
 
     /** A message that is not newer than the old epoch's file was kept by the recovery, and so were those before it. */

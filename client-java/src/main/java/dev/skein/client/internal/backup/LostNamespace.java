@@ -7,11 +7,11 @@ import dev.skein.client.internal.backup.format.ShardFile;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -65,28 +65,18 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
                 .filter(file -> file.record().equals(restored.last().record()))
                 .findFirst()
                 .orElse(files.getLast());
-        Unrecorded unrecorded = unrecorded(files, old.epoch());
+        ShardLineage lineage = new ShardLineage(
+                Stream.concat(files.stream(), Stream.of(returned.files().get(shard)))
+                        .toList(),
+                old.epoch());
+        Set<Long> ownEpochs = versions()
+                .flatMap(each -> ShardLineage.epochsOf(each.files()).stream())
+                .collect(Collectors.toSet());
+        Unrecorded unrecorded = (channel, copy) -> lineage.shared(channel, copy, ownEpochs);
         Set<Long> epochs = new HashSet<>();
         return versions()
                 .filter(each -> epochs.add(each.record().getEpoch()))
                 .flatMap(each -> changes(restored.files(), old, each, unrecorded));
-    }
-
-    /** The lost namespace may have been copied from another history of the shard than the restored one. */
-    private static Unrecorded unrecorded(List<ShardFile> files, long restoredEpoch) {
-        List<Long> epochs = files.stream().map(ShardFile::epoch).toList();
-        Map<Long, EpochChange> recoveries = new HashMap<>();
-        for (long other : new HashSet<>(epochs)) {
-            if (other != restoredEpoch) {
-                int end = Math.min(epochs.lastIndexOf(other), epochs.lastIndexOf(restoredEpoch));
-                int full = Math.max(epochs.indexOf(other), epochs.indexOf(restoredEpoch));
-                recoveries.put(other, new EpochChange(files.subList(0, end + 1), List.of(files.get(full))));
-            }
-        }
-        return (channel, epoch) -> {
-            EpochChange recovery = recoveries.get(epoch);
-            return recovery == null ? 0 : recovery.unrecordedSerial(channel);
-        };
     }
 
     private Stream<EpochChange> changes(
@@ -120,7 +110,13 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
                 .toList();
     }
 
-    private boolean hasReturnedAt(long timeMillis) {
+    /** Whether the earlier namespace was back. Without the time of the recovery, its next files have to show that. */
+    boolean hasReturnedAt(long timeMillis) {
+        OptionalLong recovery =
+                returned.controlRecoveriesSince(before.getFirst()).findFirst();
+        if (recovery.isPresent()) {
+            return recovery.getAsLong() <= timeMillis;
+        }
         ShardFile last = before.get(0).files().stream()
                 .max(Comparator.comparingLong(file -> file.record().getTimeMs()))
                 .orElseThrow();

@@ -3,6 +3,7 @@ package dev.skein.client.internal.backup;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** A namespace in one increment. */
 record NamespaceVersion(int increment, long timeMillis, NamespaceRecord record, List<ShardFile> files) {
@@ -18,7 +19,15 @@ record NamespaceVersion(int increment, long timeMillis, NamespaceRecord record, 
     }
 
     long endMillis() {
-        return files.stream().mapToLong(file -> file.record().getTimeMs()).reduce(timeMillis, Math::max);
+        return files.stream().mapToLong(ShardFile::endMillis).reduce(timeMillis, Math::max);
+    }
+
+    /** The recorded forced recoveries of the control group between an earlier increment's settings and these. */
+    LongStream controlRecoveriesSince(NamespaceVersion earlier) {
+        List<Long> known = earlier.record.getControl().getRecoveriesMsList();
+        return record.getControl().getRecoveriesMsList().stream()
+                .filter(time -> earlier.record.hasControl() ? !known.contains(time) : time > earlier.timeMillis)
+                .mapToLong(Long::longValue);
     }
 
     boolean isCreatedBy(long untilMillis) {

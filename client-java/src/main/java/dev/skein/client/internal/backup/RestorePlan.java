@@ -14,6 +14,7 @@ import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,10 +126,8 @@ record RestorePlan(
                 throw notFound(Checks.text("namespace", name, "one of the backup: " + String.join(", ", names)));
             }
         }
-        Instant begin = Instant.ofEpochMilli(manifests.getLast().getTimeMs());
-        if (backup.catalog().getBase() > 0 && until < begin.toEpochMilli()) {
-            throw notFound(Checks.text(
-                    "until", Instant.ofEpochMilli(until), begin + " or later, because the backup was pruned"));
+        if (backup.catalog().getBase() > 0) {
+            checkNotPruned(until, manifests.getLast(), histories.values());
         }
         Manifest then = manifests.stream()
                 .filter(manifest -> manifest.getTimeMs() <= removalsUntilMillis(options))
@@ -149,6 +148,22 @@ record RestorePlan(
             throw notFound(Checks.text("namespace", "none", "one of the deleted ones: " + String.join(", ", names)));
         }
         return plans;
+    }
+
+    /** If a shard of the base was recovered while it was copied, its history before that is gone too. */
+    private static void checkNotPruned(long until, Manifest base, Collection<List<NamespaceVersion>> histories) {
+        long begin = histories.stream()
+                .map(List::getLast)
+                .filter(oldest -> oldest.increment() == base.getIncrement())
+                .flatMap(oldest -> oldest.files().stream())
+                .mapToLong(ShardFile::recoveredMillis)
+                .reduce(base.getTimeMs(), Math::max);
+        if (until < begin) {
+            throw notFound(Checks.text(
+                    "until",
+                    Instant.ofEpochMilli(until),
+                    Instant.ofEpochMilli(begin) + " or later, because the backup was pruned"));
+        }
     }
 
     static long untilMillis(RestoreOptions options) {
@@ -206,6 +221,7 @@ record RestorePlan(
         List<Shard> shards = new ArrayList<>();
         int lastIncrement = 0;
         EarlierSettings earlier = new EarlierSettings(generation, until);
+        choice.lost().forEach(earlier::addLost);
         for (int shard = 0; shard < version.files().size(); shard++) {
             int number = shard;
             String label = name + "/" + shard;
@@ -218,9 +234,11 @@ record RestorePlan(
             Shard chosen = options.undoRemovals()
                     ? ShardHistory.asOf(files, times, until, note)
                     : ShardHistory.latest(files, times, until, note);
-            shards.add(chosen.withRemovalsOf(removing.stream()
+            List<EpochChange> copies = removing.stream()
                     .flatMap(each -> each.changesFrom(number, chosen))
-                    .toList()));
+                    .toList();
+            shards.add(chosen.withRemovalsOf(copies));
+            ShardHistory.noteMaybeRemoved(copies, "in the lost namespace", note);
             ShardHistory.noteForgotten(shards.get(shard).recoveries(), note);
             NamespaceVersion holder =
                     generation.get(files.indexOf(shards.get(shard).last()));

@@ -37,11 +37,11 @@ record RestorePoint(BackupDirectory backup, RestoreOptions options, List<Restore
         return of(backup, options);
     }
 
-    /** Covers all that decides which records are sent. A release that numbers them differently must change the 5. */
+    /** Covers all that decides which records are sent. A release that numbers them differently must change the 6. */
     String restoreId(RestorePlan plan) {
         Catalog catalog = backup.catalog();
         List<Object> inputs = List.of(
-                5,
+                6,
                 catalog.getBackupId(),
                 catalog.getManifest().getChecksum() ^ catalog.getBaseManifest().getChecksum(),
                 plan.name(),

@@ -48,7 +48,8 @@ final class ShardHistory {
     }
 
     private static void noteAssumption(EpochChange change, boolean undoRemovals, Consumer<String> note) {
-        Shortfall assumed = change.maybeRemoved();
+        Shortfall assumed = new Shortfall();
+        change.countMaybeRemoved(assumed);
         if (undoRemovals) {
             change.countForgotten(assumed);
         }
@@ -71,6 +72,15 @@ final class ShardHistory {
                             + " and restore until " + timeOf(changes.get(0).before()))
                     .forEach(note);
         }
+    }
+
+    /** @param where the later history that has removed the serials */
+    static void noteMaybeRemoved(List<EpochChange> changes, String where, Consumer<String> note) {
+        Shortfall unknown = new Shortfall();
+        changes.forEach(change -> change.countMaybeRemoved(unknown));
+        unknown.note("restores messages whose serials were removed " + where + "; the backup cannot show whether those"
+                        + " were the same messages")
+                .forEach(note);
     }
 
     /** For a history whose full copy is after the restored time, and whose recovery is not. */
@@ -101,7 +111,7 @@ final class ShardHistory {
             }
             EpochChange change = changeTo(all, i);
             if (EpochChange.isRewound(all.get(i - 1), all.get(i))
-                    ? times.get(i) <= until
+                    ? beginOfRewound(all, times, i) <= until
                     : change.hasContinuedAt(until)) {
                 noteLosses(change, false, note);
             } else {
@@ -116,12 +126,7 @@ final class ShardHistory {
                 later.stream().map(history -> new EpochChange(files, history)).toList();
         if (!recoveries.isEmpty()) {
             note.accept(beforeRecovery(end) + "; later deletions apply only to messages that the recovery kept");
-            recoveries
-                    .get(recoveries.size() - 1)
-                    .maybeRemoved()
-                    .note("restores messages whose serials were removed after the recovery; the backup cannot show"
-                            + " whether those were the same messages")
-                    .forEach(note);
+            noteMaybeRemoved(List.of(recoveries.getLast()), "after the recovery", note);
         }
         int full = last + 1 - files.size();
         return new Shard(
@@ -201,14 +206,19 @@ final class ShardHistory {
                 Optional.empty());
     }
 
-    /** Omits a copy whose log time was set back, and its successors, if its increment is after the restored time. */
+    /** Omits a copy whose log time was set back, and its successors, if its history begins after the restored time. */
     private static List<ShardFile> beforeRewind(List<ShardFile> all, List<Long> times, long until) {
         for (int i = 1; i < all.size(); i++) {
-            if (times.get(i) > until && EpochChange.isRewound(all.get(i - 1), all.get(i))) {
+            if (EpochChange.isRewound(all.get(i - 1), all.get(i)) && beginOfRewound(all, times, i) > until) {
                 return all.subList(0, i);
             }
         }
         return all;
+    }
+
+    /** The time of its recovery, or of its increment if that was not recorded. */
+    private static long beginOfRewound(List<ShardFile> all, List<Long> times, int full) {
+        return all.get(full).endOfEpoch(all.get(full - 1).epoch()).orElse(times.get(full));
     }
 
     private static int lastSettled(List<ShardFile> files, long until) {

@@ -28,16 +28,22 @@ final class SharedSerials {
     /**
      * @param recorded the last serial that the later history is known to share
      * @param assumed the same, or more if it may have forgotten the channel
+     * @param possible the last serial that a copy of another history may share; 0 if the later history is none
      * @param laterSerial the channel's last serial in the first file of that history; 0 if the file lacks it
      */
-    record Share(long recorded, long assumed, long laterSerial) {}
+    record Share(long recorded, long assumed, long possible, long laterSerial) {}
 
-    /** What the earlier history shares with another epoch, beyond what a recovery recorded. */
+    /** The serials up to {@code certain} are the same in two histories, and those after {@code possible} are not. */
+    record Prefix(long certain, long possible) {
+        static final Prefix NONE = new Prefix(0, 0);
+    }
+
+    /** What the earlier history shares with a later channel's sources, beyond what a recovery recorded. */
     @FunctionalInterface
     interface Unrecorded {
-        Unrecorded NONE = (_, _) -> 0;
+        Unrecorded NONE = (_, _) -> Prefix.NONE;
 
-        long lastSerial(String channel, long epoch);
+        Prefix of(ChannelState old, ChannelState later);
     }
 
     private final List<ShardFile> earlier;
@@ -160,28 +166,25 @@ final class SharedSerials {
     /** The later history descends from the earlier one's epoch, or both descend from a third. */
     private Share share(ChannelState old, List<ChannelState> records, long limit) {
         if (records.isEmpty()) {
-            return new Share(0, limit, 0);
+            return new Share(0, limit, 0, 0);
         }
         ChannelState later = records.get(0);
+        Prefix copied = unrecorded.of(old, later);
         long recorded = old.getEpochsList().stream()
                 .mapToLong(common -> Math.min(common.getSerial(), serialIn(later, common.getEpoch())))
-                .reduce(serialIn(later, epoch), Math::max);
-        for (Position source : later.getEpochsList()) {
-            long kept = unrecorded.lastSerial(old.getChannel(), source.getEpoch());
-            recorded = Math.max(recorded, Math.min(source.getSerial(), kept));
-        }
+                .reduce(Math.max(serialIn(later, epoch), copied.certain()), Math::max);
         // A channel that was used again records the floor at the recovery. That is higher only if nothing was lost.
         long assumed = limit > recorded && recorded <= earlierSummary.get().getSerialFloor()
                 ? Math.max(recorded, Math.min(limit, later.getFirstSerial() - 1))
                 : recorded;
-        return new Share(recorded, assumed, later.getLastSerial());
+        return new Share(recorded, assumed, copied.possible(), later.getLastSerial());
     }
 
     /** The last serial that the later history can have had and forgotten. */
     private long forgettable(ChannelState old) {
         List<Long> ancestors = summary.get().getEpochsList();
         // A survivor that knew no committed entry records no ancestor, whatever it has kept.
-        long inherited = ancestors.contains(epoch) || namespaceEpoch(full) == namespaceEpoch(last())
+        long inherited = ancestors.contains(epoch) || full.namespaceEpoch() == last().namespaceEpoch()
                 ? old.getLastSerial()
                 : ancestors.stream().mapToLong(each -> serialIn(old, each)).reduce(0, Math::max);
         return Math.min(inherited, summary.get().getSerialFloor());
@@ -189,9 +192,5 @@ final class SharedSerials {
 
     private ShardFile last() {
         return earlier.getLast();
-    }
-
-    private static long namespaceEpoch(ShardFile file) {
-        return file.record().getHeader().getNamespaceEpoch();
     }
 }

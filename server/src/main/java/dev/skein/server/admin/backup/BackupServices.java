@@ -20,6 +20,7 @@ import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.proto.backup.v1.RecordBackupRequest;
 import dev.skein.proto.backup.v1.RecordBackupResponse;
 import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.RecordBackup;
 import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
@@ -71,12 +72,15 @@ public final class BackupServices implements AutoCloseable {
     }
 
     private BeginBackupResponse describe(BeginBackupRequest request) {
+        ControlState state = replication.control();
         BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder()
                 .setClusterId(context.clusterId())
-                .setRecordsBackups(FeatureGate.level(replication.control()) >= FeatureLevel.COMBINED)
+                .setRecordsBackups(FeatureGate.level(state) >= FeatureLevel.COMBINED)
+                .setWithoutControlLeader(replication.controlLeader().isEmpty())
                 .setTimeMs(context.time().wallMillis())
-                .addAllGroups(groups.export(request.getNamespacesList()));
-        replication.control().getNamespacesList().stream()
+                .addAllGroups(GroupCopies.export(state, request.getNamespacesList()));
+        response.getControlBuilder().setVersion(state.getVersion()).addAllRecoveriesMs(state.getRecoveriesMsList());
+        state.getNamespacesList().stream()
                 .filter(namespace -> !namespace.getRestoring())
                 .forEach(namespace ->
                         response.addNamespaces(namespace.toBuilder().clearPlacements()));

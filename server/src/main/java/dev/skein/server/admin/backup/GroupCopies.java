@@ -14,6 +14,7 @@ import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
@@ -45,8 +46,8 @@ final class GroupCopies {
     }
 
     /** The groups of some namespaces, or of all if none is named. Backups are not encrypted, so they get no secret. */
-    List<ConsumerGroup> export(List<String> namespaces) {
-        return replication.control().getGroupsList().stream()
+    static List<ConsumerGroup> export(ControlState state, List<String> namespaces) {
+        return state.getGroupsList().stream()
                 .filter(group -> namespaces.isEmpty() || namespaces.contains(group.getNamespace()))
                 .map(GroupRules::redacted)
                 .toList();

@@ -7,6 +7,7 @@ import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.ShardRecovery;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +69,33 @@ public record ShardFile(
         return record.getHeader().getEpoch();
     }
 
+    /** Tells namespaces of the same name apart. It is also the shard's first epoch. */
+    public long namespaceEpoch() {
+        return record.getHeader().getNamespaceEpoch();
+    }
+
     /** Whether the shard has had a forced recovery, which may have brought back what had been removed. */
     public boolean followsRecovery() {
-        return epoch() != record.getHeader().getNamespaceEpoch();
+        return epoch() != namespaceEpoch();
+    }
+
+    /** When a forced recovery ended an earlier epoch of this shard. Empty if none did, or if it was not recorded. */
+    public OptionalLong endOfEpoch(long earlier) {
+        List<ShardRecovery> recoveries = record.getRecoveriesList();
+        int next = recoveries.stream().map(ShardRecovery::getEpoch).toList().indexOf(earlier) + 1;
+        return next < recoveries.size() ? OptionalLong.of(recoveries.get(next).getTimeMs()) : OptionalLong.empty();
+    }
+
+    /** The last recorded forced recovery of this shard; 0 if there is none. */
+    public long recoveredMillis() {
+        return record.getRecoveriesList().stream()
+                .mapToLong(ShardRecovery::getTimeMs)
+                .reduce(0, Math::max);
+    }
+
+    /** The shard was copied at this time or later. A recovery can set the log time back. */
+    public long endMillis() {
+        return Math.max(record.getTimeMs(), recoveredMillis());
     }
 
     /** This full copy without its first runs, which the files before it have too. */
