@@ -5,7 +5,7 @@ import { backoffMs, sleep, Timer } from './async.js';
 import type { Connection } from './connection.js';
 import { ErrorCode, notify, SkeinError } from './errors.js';
 import { type Position, toMessage, toPosition } from './messages.js';
-import { extendSubscribe, onAccepted } from './sdk.js';
+import { extendSubscribe, onAccepted, resumeAfter } from './sdk.js';
 import { type SubscribeOptions, Subscriber, toMember } from './subscription.js';
 import { combine, type Summary, type SummaryRequest } from './summary.js';
 import type { TokenSource } from './token.js';
@@ -309,7 +309,7 @@ export class Feed {
     source.on('publication', (publication) => {
       const { skein_summary: summary } = publication as { skein_summary?: Summary };
       if (summary) {
-        this.#summarised(summary);
+        this.#summarised(source, summary);
         return;
       }
       const message = toMessage(publication);
@@ -320,10 +320,14 @@ export class Feed {
     });
   }
 
-  #summarised(summary: Summary): void {
+  /** A summary has no serial that the SDK knows of, but the gateway must judge the feed's position when it resumes. */
+  #summarised(source: SdkSubscription, summary: Summary): void {
     this.#hasSummaries = true;
     this.#viewers = summary.viewers ?? this.#viewers;
-    this.position &&= { epoch: this.position.epoch, serial: Math.max(this.position.serial, summary.offset ?? 0) };
+    if (this.position) {
+      this.position = { epoch: this.position.epoch, serial: Math.max(this.position.serial, summary.offset ?? 0) };
+      resumeAfter(source, this.position.serial);
+    }
     this.#subscribers.forEach((subscriber) => subscriber.summarise(summary));
   }
 

@@ -118,6 +118,11 @@ export function extendSubscribe(source: Subscription, fields: object): void {
   subscription._buildSubscribeCommand = (token) => ({ subscribe: { ...build(token).subscribe, ...fields } });
 }
 
+/** Sets the serial after which the SDK resumes when it subscribes again by itself. */
+export function resumeAfter(source: Subscription, serial: number): void {
+  (source as unknown as { _offset: number })._offset = serial;
+}
+
 /** Reports that the gateway has accepted a subscription, at its start and at each renewal. */
 export function onAccepted(source: Subscription, listener: (result: Acceptance) => void): void {
   const subscription = source as unknown as SubscriptionInternals;
