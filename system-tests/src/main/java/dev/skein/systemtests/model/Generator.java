@@ -34,7 +34,11 @@ final class Generator {
     /** Half of each kind have participants, which rule out forgetting channels. */
     private final boolean participants;
 
+    /** Every fifth seed has a backup of what each recovery loses, and restores that. */
+    private final boolean restoresLosses;
+
     private Generator(long seed) {
+        restoresLosses = Math.floorMod(seed, 5) == 0;
         changes = Math.floorMod(seed, 3) == 2;
         compacts = Math.floorMod(seed, 6) == 5;
         participants = changes && Math.floorMod(seed, 12) >= 6;
@@ -62,7 +66,7 @@ final class Generator {
         offer(1, () -> new Operation.Revoke(site(), pick(List.of(AccessSteps.Kind.values()))));
         offer(2, () -> new Operation.Restart(oneIn(3) ? Site.STORAGE : List.of(site()), random.nextBoolean()));
         offer(1, () -> new Operation.ReplaceNode(pick(Site.VOTERS)));
-        choices.addAll(Collections.nCopies(random.nextInt(4), this::outage));
+        choices.addAll(Collections.nCopies(random.nextInt(4) + (restoresLosses ? 4 : 0), this::outage));
         if (changes) {
             offer(24, this::change);
             offer(2, () -> new Operation.EraseUser(site(), pick(Fold.USERS)));
@@ -115,9 +119,18 @@ final class Generator {
         for (int left = random.nextInt(3); left > 0; left--) {
             sequence.add(startGroup());
         }
-        if (!oneIn(4)) {
+        if (restoresLosses) {
+            recoverAndRestore();
+        } else if (!oneIn(4)) {
             sequence.add(new Operation.Recover());
         }
+    }
+
+    private void recoverAndRestore() {
+        sequence.add(new Operation.Backup(site()));
+        sequence.add(new Operation.Recover());
+        sequence.add(new Operation.Backup(site()));
+        sequence.add(new Operation.Restore(namespace(), namespace(), random.nextInt(1, 4), random.nextInt(2), false));
     }
 
     private Operation publish() {
@@ -191,7 +204,7 @@ final class Generator {
 
     private Operation createNamespace(String name) {
         return new Operation.CreateNamespace(
-                name, random.nextInt(1, 3), policy(), oneIn(3), changes, compacts, participants);
+                name, random.nextInt(1, 3), policy(), oneIn(3) || restoresLosses, changes, compacts, participants);
     }
 
     private Operation startGroup() {

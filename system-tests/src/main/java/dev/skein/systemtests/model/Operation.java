@@ -178,7 +178,7 @@ sealed interface Operation {
     }
 
     /** Adds an increment to the backup. */
-    record Backup(Site via) implements Passive {
+    record Backup(Site via) implements Passive, DuringOutage {
         @Override
         public void apply(Trial trial) {
             trial.namespaces.backup(this);

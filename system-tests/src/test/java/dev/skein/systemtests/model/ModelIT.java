@@ -25,6 +25,7 @@ class ModelIT {
     private static final Seed CHANGES = new Seed(41, 40);
     private static final Seed PARTICIPANTS = new Seed(8, 20);
     private static final Seed COMPACTION = new Seed(11, 20);
+    private static final Seed LOSSES = new Seed(5, 24);
     private static final Seed SHORT = new Seed(553, 14);
 
     record Seed(long number, int steps) {
@@ -34,7 +35,7 @@ class ModelIT {
     }
 
     static List<Seed> seeds() {
-        return List.of(LONG, CHANGES, PARTICIPANTS, COMPACTION, SHORT);
+        return List.of(LONG, CHANGES, PARTICIPANTS, COMPACTION, LOSSES, SHORT);
     }
 
     @Test
@@ -47,6 +48,12 @@ class ModelIT {
     @Tag("slow")
     void everyReaderAgreesWithTheModelWhenMessagesChange(@TempDir Path directory) throws IOException {
         run(CHANGES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
+    }
+
+    @Test
+    @Tag("slow")
+    void everyReaderAgreesWithTheModelWhenARecoveryLosesWhatABackupHas(@TempDir Path directory) throws IOException {
+        run(LOSSES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
     }
 
     @Test
