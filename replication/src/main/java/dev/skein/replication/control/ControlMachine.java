@@ -120,7 +120,7 @@ public final class ControlMachine {
             case RECORD_BACKUP -> NamespaceLifecycle.recordBackup(next, command);
             case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
             case CONTROL_RECOVERED -> {
-                LostNodes.controlRecovered(next, command.getTimeMs());
+                LostNodes.controlRecovered(next, command.getControlRecovered());
                 GroupRules.controlRecovered(next, command.getTimeMs());
             }
             case MOVE_SHARDS -> ShardMoves.apply(next, command.getMoveShards());

@@ -4,6 +4,7 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.core.RestoreLimits;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlRecovered;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.FencedNode;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -79,14 +80,14 @@ public final class LostNodes {
         next.clearControlVoters().addAllControlVoters(removal.getControlVotersList());
     }
 
-    static void controlRecovered(ControlState.Builder next, long timeMillis) {
+    static void controlRecovered(ControlState.Builder next, ControlRecovered command) {
         next.getNamespacesBuilderList()
                 .forEach(namespace -> namespace.setVersion(namespace.getVersion() + VERSION_JUMP));
-        if (FeatureGate.level(next) >= FeatureLevel.CROWDS) {
-            List<Long> earlier = next.getRecoveriesMsList().stream()
-                    .skip(Math.max(0, next.getRecoveriesMsCount() + 1 - RestoreLimits.RECOVERIES_MAX))
-                    .toList();
-            next.clearRecoveriesMs().addAllRecoveriesMs(earlier).addRecoveriesMs(timeMillis);
+        if (command.hasRecovery()) {
+            next.addRecoveries(command.getRecovery());
+        }
+        if (next.getRecoveriesCount() > RestoreLimits.RECOVERIES_MAX) {
+            next.removeRecoveries(0);
         }
     }
 }

@@ -244,7 +244,10 @@ public final class Coordinator {
                     surveys(groups, callAll("stopping the replicas", (member, stub) -> stub.stopGroups(stop)))) {
                 if (isStuck(group)) {
                     GroupRecovery.Builder report = report(group);
-                    forced.add(GroupNames.isShard(group.group()) ? forceShard(group, report) : forceControl(group));
+                    forced.add(
+                            GroupNames.isShard(group.group())
+                                    ? forceShard(group, report)
+                                    : forceControl(group, report));
                     reports.add(report.build());
                 }
             }
@@ -264,19 +267,31 @@ public final class Coordinator {
         ShardEntry.Builder first = Mutation.RECOVERY_KEEPS_EPOCH.isOn()
                 ? ShardEntry.newBuilder().setTimeMs(1)
                 : ShardEntry.newBuilder().setNewEpoch(report.getEpoch());
-        if (FeatureGate.level(census.state()) >= FeatureLevel.CROWDS) {
+        if (recordsRecoveries()) {
             first.getRecoveryBuilder()
                     .setEpoch(report.getEpoch())
-                    .setTimeMs(config.time().wallMillis());
+                    .setTimeMs(config.time().wallMillis())
+                    .setKeptUntilMs(report.getLastEntryMs());
         }
         return shard.force(shard.committedIndex(), first.build().toByteString(), fallback(shard));
     }
 
-    private ForcedGroup forceControl(GroupSurvey control) {
-        ControlCommand first = config.command()
-                .setControlRecovered(ControlRecovered.getDefaultInstance())
-                .build();
-        return control.force(control.lastIndex(), first.toByteString(), fallback(control));
+    private ForcedGroup forceControl(GroupSurvey control, GroupRecovery.Builder report) {
+        ControlCommand.Builder first = config.command();
+        ControlRecovered.Builder recovered = first.getControlRecoveredBuilder();
+        if (recordsRecoveries()) {
+            recovered
+                    .getRecoveryBuilder()
+                    .setTimeMs(first.getTimeMs())
+                    .setKeptVersion(control.lastIndex())
+                    .setKeptUntilMs(report.getLastEntryMs());
+        }
+        return control.force(control.lastIndex(), first.build().toByteString(), fallback(control));
+    }
+
+    /** Backups need to know when each group was forced, and what it kept. */
+    private boolean recordsRecoveries() {
+        return FeatureGate.level(census.state()) >= FeatureLevel.CROWDS;
     }
 
     private void send(List<ForcedGroup> forced, BiPredicate<ForcedGroup, String> concerns) throws InterruptedException {

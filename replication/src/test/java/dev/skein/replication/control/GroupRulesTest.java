@@ -159,7 +159,6 @@ class GroupRulesTest {
         apply(ControlCommand.newBuilder().setControlRecovered(ControlRecovered.getDefaultInstance()));
 
         assertEquals(0, machine.state().getGroupsVersion());
-        assertEquals(0, machine.state().getRecoveriesMsCount());
     }
 
     @Test

@@ -71,7 +71,10 @@ final class RandomCommands {
         } else if (choice == 20 && hasLevel(FeatureLevel.DELETION)) {
             entry.setNewEpoch(100 + ++epochs);
             if (hasLevel(FeatureLevel.CROWDS)) {
-                entry.getRecoveryBuilder().setEpoch(entry.getNewEpoch()).setTimeMs(shard.now);
+                entry.getRecoveryBuilder()
+                        .setEpoch(entry.getNewEpoch())
+                        .setTimeMs(shard.now)
+                        .setKeptUntilMs(shard.now - 1);
             }
         }
         if (hasLevel(FeatureLevel.CROWDS)) {

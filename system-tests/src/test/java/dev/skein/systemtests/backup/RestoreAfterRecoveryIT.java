@@ -113,7 +113,7 @@ class RestoreAfterRecoveryIT {
         await(client.deletions().delete(Deletion.purgeBefore("purged", 2)));
         await(client.backups().create(backup, BackupOptions.defaults()));
 
-        restore(client, "earlier", beforeLoss, "before a forced recovery", "the same messages (1 in default:b)");
+        restore(client, "earlier", beforeLoss, "before a forced recovery");
         restore(client, "later", afterLoss, "lost up to 3 backed-up messages", "(2 in default:c, default:erased)");
 
         assertEquals("kept DELETED lost", texts(client, "earlier:a"));

@@ -15,7 +15,6 @@ import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
-import dev.skein.proto.backup.v1.ControlPosition;
 import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.Manifest;
@@ -69,10 +68,16 @@ final class BackupRun {
         }
         Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
-            refuseOlderState(cluster, writer.backup());
+            if (cluster.hasControl() && writer.backup().catalog().getIncrements() > 0) {
+                ControlHistory.checkFollows(
+                        writer.backup().read(BackupDirectory::lastIncrement).manifest(), cluster);
+            }
             Map<String, ShardFile> latest = writer.backup().read(BackupRun::latestFiles);
             IncrementWriter increment = writer.nextIncrement();
             Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
+            if (cluster.hasControl()) {
+                manifest.setControl(cluster.getControl());
+            }
             keys.map(pages -> increment.writeKeys(
                             target -> LostRevocations.addTo(pages, writer.backup(), cluster.getTimeMs(), target)))
                     .ifPresent(options.keys() ? manifest::setKeys : manifest::setRevocations);
@@ -84,9 +89,6 @@ final class BackupRun {
                         .setSpec(namespace.getSpec())
                         .setEpoch(namespace.getEpoch())
                         .setCreatedMs(namespace.getCreatedMs());
-                if (cluster.hasControl()) {
-                    record.setControl(cluster.getControl());
-                }
                 cluster.getGroupsList().stream()
                         .filter(group -> group.getNamespace().equals(name(namespace)))
                         .forEach(record::addGroups);
@@ -96,33 +98,12 @@ final class BackupRun {
                 records.add(record.build());
             }
             cluster.getNamespacesList().forEach(each -> manifest.putExisting(name(each), each.getEpoch()));
+            manifest.putAllExisting(cluster.getRestoringMap());
             BackupReport report = increment
                     .commit(manifest, new UncopiedLetters(calls, options.allowStale()).addTo(records))
                     .report();
             record(cluster, namespaces, cluster.getTimeMs());
             return report;
-        }
-    }
-
-    /** A restore takes its settings and its list of namespaces from the last increment, so those must not go back. */
-    private static void refuseOlderState(BeginBackupResponse cluster, BackupDirectory backup) {
-        if (!cluster.getWithoutControlLeader() || backup.catalog().getIncrements() == 0) {
-            return;
-        }
-        ControlPosition now = cluster.getControl();
-        for (NamespaceRecord record :
-                backup.read(BackupDirectory::lastIncrement).namespaces()) {
-            ControlPosition known = record.getControl();
-            if (now.getVersion() < known.getVersion()
-                    && known.getRecoveriesMsList().containsAll(now.getRecoveriesMsList())) {
-                String text = Checks.text(
-                                "version of the node's cluster state",
-                                now.getVersion(),
-                                "at least " + known.getVersion() + ", which the backup has")
-                        + "; the node has no leader of the control group: use another node or another backup"
-                        + " directory, or recover first";
-                throw new SkeinException(Reason.NO_LEADER, text, RetryAdvice.NEVER, Map.of());
-            }
         }
     }
 

@@ -3,14 +3,16 @@ package dev.skein.client.internal.backup;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.NamespaceSpec;
-import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.replication.v1.ControlRecovery;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The settings and consumer groups that a namespace had before each forced recovery after the restored time. A
@@ -21,8 +23,8 @@ final class EarlierSettings {
     private final List<NamespaceVersion> versions;
     private final long untilMillis;
 
-    /** By position in the versions. The one nearest the restored time comes last, and so prevails. */
-    private final Map<Integer, NamespaceRecord> beforeRecovery = new TreeMap<>(Comparator.reverseOrder());
+    /** Positions in the versions. The one nearest the restored time comes last, and so prevails. */
+    private final NavigableSet<Integer> beforeRecovery = new TreeSet<>(Comparator.reverseOrder());
 
     /** Of the namespaces that had replaced this one. */
     private final List<NamespaceSpec> replacements = new ArrayList<>();
@@ -31,22 +33,20 @@ final class EarlierSettings {
     EarlierSettings(List<NamespaceVersion> versions, long untilMillis) {
         this.versions = versions;
         this.untilMillis = untilMillis;
-        for (int i = 1; i < versions.size(); i++) {
-            if (versions.get(i).controlRecoveriesSince(versions.get(i - 1)).anyMatch(time -> time > untilMillis)) {
-                add(i - 1);
-            }
-        }
+        IntStream.range(0, versions.size() - 1)
+                .filter(i -> lossesAfter(i).anyMatch(recovery -> recovery.getTimeMs() > untilMillis))
+                .forEach(beforeRecovery::add);
     }
 
     /**
-     * Adds the recoveries of one shard. They can follow the control group's, and below feature level 8 they are the
-     * only evidence of it.
+     * Adds the recoveries of one shard. Its earlier history needs the groups that it has the progress of. Below feature
+     * level 8, a new epoch is also the only evidence that the control group may have been forced.
      *
      * @param files its file for each of the versions
-     * @param first the first of them that the restore reads
      */
-    void addShard(List<ShardFile> files, ShardFile first) {
-        int read = files.indexOf(first);
+    void addShard(List<ShardFile> files, RestorePlan.Shard restored) {
+        int first = files.indexOf(restored.files().getFirst());
+        int last = files.indexOf(restored.last());
         for (int i = 1; i < files.size(); i++) {
             ShardFile file = files.get(i);
             if (file.epoch() == files.get(i - 1).epoch()) {
@@ -55,11 +55,16 @@ final class EarlierSettings {
             OptionalLong recovery = file.endOfEpoch(files.get(i - 1).epoch());
             if (recovery.isEmpty()) {
                 // A recovery can set the log time back.
-                if (i > read && Math.max(file.endMillis(), versions.get(i).timeMillis()) > untilMillis) {
-                    add(i - 1);
+                if (i > first && Math.max(file.endMillis(), versions.get(i).timeMillis()) > untilMillis) {
+                    beforeRecovery.add(i - 1);
                 }
-            } else if (recovery.getAsLong() > untilMillis) {
-                add(beganBefore(i, recovery.getAsLong()) ? i : i - 1);
+            } else if (recovery.getAsLong() > untilMillis
+                    && lossesAfter(i - 1).findAny().isPresent()) {
+                // The control group is forced first, and the restored time may lie in between.
+                beforeRecovery.add(i - 1);
+            } else if (recovery.getAsLong() > untilMillis && i > last) {
+                // An increment reads the settings when it begins, and may copy a shard after a recovery.
+                beforeRecovery.add(versions.get(i).timeMillis() < recovery.getAsLong() ? i : i - 1);
             }
         }
     }
@@ -73,31 +78,33 @@ final class EarlierSettings {
 
     NamespaceSpec applyTo(NamespaceSpec later, boolean undoRemovals, Consumer<String> note) {
         NamespaceSpec spec = later;
-        for (NamespaceRecord earlier : beforeRecovery.values()) {
-            spec = RestoredSettings.withChangesOf(earlier.getSpec(), spec);
-            spec = RestoredSettings.withAccessOf(earlier.getSpec(), spec, note);
-            spec = undoRemovals ? spec : RestoredSettings.acrossRecovery(earlier.getSpec(), spec, note);
+        for (int position : beforeRecovery) {
+            NamespaceSpec earlier = versions.get(position).record().getSpec();
+            spec = RestoredSettings.withChangesOf(earlier, spec);
+            spec = RestoredSettings.withAccessOf(earlier, spec, note);
+            spec = undoRemovals ? spec : RestoredSettings.acrossRecovery(earlier, spec, note);
+            RestoredSettings.compare(spec, earlier, "before a forced recovery", note);
         }
         for (NamespaceSpec replacement : replacements) {
             spec = RestoredSettings.withAccessOf(replacement, spec, note);
+            RestoredSettings.compare(spec, replacement, "after it was created again", note);
         }
         return spec;
     }
 
     void preferGroupsIn(List<ConsumerGroup> groups, Consumer<String> note) {
-        beforeRecovery.values().forEach(earlier -> RestoredGroups.prefer(earlier.getGroupsList(), groups, note));
+        for (int position : beforeRecovery) {
+            List<ConsumerGroup> earlier = versions.get(position).record().getGroupsList();
+            RestoredGroups.prefer(earlier, groups, note);
+            lossesAfter(position).forEach(recovery -> RestoredGroups.dropRevived(earlier, recovery, groups, note));
+        }
     }
 
-    /** An increment reads the settings when it begins, and may copy a shard after a recovery. */
-    private boolean beganBefore(int position, long recoveryMillis) {
-        NamespaceVersion version = versions.get(position);
-        return version.timeMillis() < recoveryMillis
-                && version.controlRecoveriesSince(versions.get(position - 1))
-                        .findAny()
-                        .isEmpty();
-    }
-
-    private void add(int position) {
-        beforeRecovery.put(position, versions.get(position).record());
+    private Stream<ControlRecovery> lossesAfter(int position) {
+        return position + 1 < versions.size()
+                ? ControlHistory.losses(
+                        versions.get(position).manifest(),
+                        versions.get(position + 1).manifest())
+                : Stream.empty();
     }
 }

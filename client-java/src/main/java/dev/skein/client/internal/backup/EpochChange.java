@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
  */
 final class EpochChange {
 
+    private final List<ShardFile> earlierFiles;
     private final ShardFile before;
     private final List<ShardFile> laterFiles;
     private final ShardFile full;
@@ -60,6 +62,7 @@ final class EpochChange {
             List<ShardFile> later,
             Predicate<String> channels,
             Unrecorded unrecorded) {
+        this.earlierFiles = earlier;
         this.before = earlier.getLast();
         this.origin = origin.orElse(before);
         this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels, unrecorded);
@@ -99,6 +102,19 @@ final class EpochChange {
             this.shared = shared;
             this.firstNew = firstNew;
         }
+
+        void keep(MessageRun run) {
+            keep(run.getFirstSerial() + run.getBodiesCount() - 1);
+        }
+
+        void keep(long serial) {
+            shared = Math.max(shared, Math.min(serial, firstNew - 1));
+        }
+
+        void lose(MessageRun run) {
+            firstNew = Math.min(firstNew, run.getFirstSerial());
+            shared = Math.min(shared, firstNew - 1);
+        }
     }
 
     @FunctionalInterface
@@ -133,9 +149,15 @@ final class EpochChange {
         return lost.sum() > 0;
     }
 
-    /** The full copy as a file that continues the old epoch, unless the recovery has certainly lost part of that. */
+    /**
+     * The full copy as a file that continues the old epoch, unless the recovery has certainly lost part of that, or may
+     * have lost part of a room. The later file's participants would then replace the earlier ones.
+     */
     Optional<ShardFile> asIncrement() {
-        return !hasLostSerials() && !shares.hasLostFloor() && revived().isEmpty()
+        return !hasLostSerials()
+                        && !mayHaveLostRoomChanges()
+                        && !shares.hasLostFloor()
+                        && revived().isEmpty()
                 ? Optional.of(full.asIncrement(repeatedRuns()))
                 : Optional.empty();
     }
@@ -187,9 +209,21 @@ final class EpochChange {
         });
     }
 
+    private boolean mayHaveLostRoomChanges() {
+        LongAdder doubtful = new LongAdder();
+        join((old, shared, _) -> doubtful.add(old.hasRoom() ? Math.max(0, old.getLastSerial() - shared) : 0));
+        return doubtful.sum() > 0;
+    }
+
+    /** No later message is in both epochs. An old majority may have continued its own beyond the recovery. */
+    private long commonUntilMillis() {
+        return Math.min(
+                before.record().getTimeMs(), full.endOfEpoch(before.epoch()).orElse(Long.MAX_VALUE) - 1);
+    }
+
     /** Counts the full copy's runs up to the old file's end. In its last millisecond, the serials decide. */
     private long repeatedRuns() {
-        long endMillis = before.record().getTimeMs();
+        long endMillis = commonUntilMillis();
         LongAdder repeated = new LongAdder();
         Map<String, NavigableSet<Long>> atEnd = new HashMap<>();
         ShardFile.forEachRun(List.of(full), run -> {
@@ -340,15 +374,41 @@ final class EpochChange {
                 found.put(old.getChannel(), new Tail(share.assumed(), share.laterSerial() + 1));
             }
         });
+        long commonMillis = commonUntilMillis();
+        LongAccumulator newestKept = new LongAccumulator(Math::max, 0);
         ShardFile.forEachRun(found.isEmpty() ? List.of() : List.of(full), run -> {
             Tail tail = found.get(run.getChannel());
-            if (tail != null && run.getTimeMs() <= before.record().getTimeMs()) {
-                tail.shared = Math.max(tail.shared, run.getFirstSerial() + run.getBodiesCount() - 1);
+            if (run.getTimeMs() <= commonMillis) {
+                newestKept.accumulate(run.getTimeMs());
+            }
+            if (tail != null && run.getTimeMs() <= commonMillis) {
+                tail.keep(run);
             } else if (tail != null) {
-                tail.firstNew = Math.min(tail.firstNew, run.getFirstSerial());
+                tail.lose(run);
             }
         });
+        if (!found.isEmpty()) {
+            // An entry can be stamped a moment before the one that precedes it.
+            full.keptOfEpoch(before.epoch()).ifPresent(kept -> cutAt(Math.max(kept, newestKept.get()), found));
+        }
         return found;
+    }
+
+    /** Decides on the serials that the later epoch has removed, by the time of the last entry that it kept. */
+    private void cutAt(long keptMillis, Map<String, Tail> found) {
+        if (before.record().getTimeMs() <= keptMillis) {
+            before.forEachChannel(old ->
+                    Optional.ofNullable(found.get(old.getChannel())).ifPresent(tail -> tail.keep(old.getLastSerial())));
+            return;
+        }
+        ShardFile.forEachRun(ShardHistory.chain(earlierFiles, earlierFiles.size() - 1), run -> {
+            Tail tail = found.get(run.getChannel());
+            if (tail != null && run.getTimeMs() <= keptMillis) {
+                tail.keep(run);
+            } else if (tail != null) {
+                tail.lose(run);
+            }
+        });
     }
 
     /** Without records, the channel was forgotten with all its messages. */

@@ -4,12 +4,13 @@ import com.google.common.collect.Lists;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.SharedSerials.Unrecorded;
 import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.proto.replication.v1.ControlRecovery;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -112,10 +113,11 @@ record LostNamespace(NamespaceVersion returned, List<NamespaceVersion> before) {
 
     /** Whether the earlier namespace was back. Without the time of the recovery, its next files have to show that. */
     boolean hasReturnedAt(long timeMillis) {
-        OptionalLong recovery =
-                returned.controlRecoveriesSince(before.getFirst()).findFirst();
+        Optional<ControlRecovery> recovery = ControlHistory.losses(
+                        before.getFirst().manifest(), returned.manifest())
+                .findFirst();
         if (recovery.isPresent()) {
-            return recovery.getAsLong() <= timeMillis;
+            return recovery.get().getTimeMs() <= timeMillis;
         }
         ShardFile last = before.get(0).files().stream()
                 .max(Comparator.comparingLong(file -> file.record().getTimeMs()))

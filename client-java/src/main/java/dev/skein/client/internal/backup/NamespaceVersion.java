@@ -1,12 +1,20 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.util.List;
-import java.util.stream.LongStream;
 
 /** A namespace in one increment. */
-record NamespaceVersion(int increment, long timeMillis, NamespaceRecord record, List<ShardFile> files) {
+record NamespaceVersion(Manifest manifest, NamespaceRecord record, List<ShardFile> files) {
+
+    int increment() {
+        return manifest.getIncrement();
+    }
+
+    long timeMillis() {
+        return manifest.getTimeMs();
+    }
 
     boolean isOfSameNamespace(NamespaceVersion other) {
         return record.getEpoch() == other.record.getEpoch();
@@ -19,15 +27,7 @@ record NamespaceVersion(int increment, long timeMillis, NamespaceRecord record, 
     }
 
     long endMillis() {
-        return files.stream().mapToLong(ShardFile::endMillis).reduce(timeMillis, Math::max);
-    }
-
-    /** The recorded forced recoveries of the control group between an earlier increment's settings and these. */
-    LongStream controlRecoveriesSince(NamespaceVersion earlier) {
-        List<Long> known = earlier.record.getControl().getRecoveriesMsList();
-        return record.getControl().getRecoveriesMsList().stream()
-                .filter(time -> earlier.record.hasControl() ? !known.contains(time) : time > earlier.timeMillis)
-                .mapToLong(Long::longValue);
+        return files.stream().mapToLong(ShardFile::endMillis).reduce(timeMillis(), Math::max);
     }
 
     boolean isCreatedBy(long untilMillis) {

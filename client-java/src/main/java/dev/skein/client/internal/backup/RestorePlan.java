@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  *
  * @param spec the settings of its last increment; see {@link RestoredSettings}
  * @param groups its consumer groups at that time
- * @param deleted whether the cluster no longer had this namespace at the last increment
  * @param expiredMillis messages whose time to live had passed at this time are left out
  * @param lastIncrement the newest increment that has one of its files, and thus the progress of its groups
  * @param notes what these files cannot restore
@@ -38,7 +37,6 @@ record RestorePlan(
         NamespaceSpec spec,
         List<ConsumerGroup> groups,
         List<Shard> shards,
-        boolean deleted,
         long expiredMillis,
         int lastIncrement,
         List<String> notes) {
@@ -60,10 +58,6 @@ record RestorePlan(
             List<EpochChange> recoveries,
             long removalsMillis,
             Optional<KeptMessages> kept) {
-
-        Shard withKept(Optional<KeptMessages> messages) {
-            return new Shard(files, settled, removals, recoveries, removalsMillis, messages);
-        }
 
         /** Adds histories that are older than the other later ones. */
         Shard withRemovalsOf(List<EpochChange> histories) {
@@ -100,7 +94,7 @@ record RestorePlan(
         }
     }
 
-    /** @param skipped told of each namespace that is left out because it did not exist */
+    /** @param skipped gets a note for each namespace that is left out because it did not exist */
     static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> skipped) {
         long until = untilMillis(options);
         List<String> wanted = options.namespaces();
@@ -116,8 +110,7 @@ record RestorePlan(
                 if (wanted.isEmpty() || wanted.contains(name)) {
                     histories
                             .computeIfAbsent(name, key -> new ArrayList<>())
-                            .add(new NamespaceVersion(
-                                    manifest.getIncrement(), manifest.getTimeMs(), record, increment.files(record)));
+                            .add(new NamespaceVersion(manifest, record, increment.files(record)));
                 }
             }
         });
@@ -129,21 +122,16 @@ record RestorePlan(
         if (backup.catalog().getBase() > 0) {
             checkNotPruned(until, manifests.getLast(), histories.values());
         }
-        Manifest then = manifests.stream()
-                .filter(manifest -> manifest.getTimeMs() <= removalsUntilMillis(options))
-                .findFirst()
-                .orElse(manifests.getLast());
         List<RestorePlan> plans = new ArrayList<>();
-        histories.forEach((name, history) -> {
+        for (List<NamespaceVersion> history : histories.values()) {
             NamespaceChoice choice = NamespaceChoice.of(history, options);
-            if (!wanted.isEmpty()
-                    || choice.inNextIncrement()
-                    || exists(then, choice.version().record())) {
-                plans.add(plan(choice, manifests.get(0), options));
+            NamespaceExistence existence = new NamespaceExistence(manifests, choice);
+            if (!wanted.isEmpty() || existence.isIncluded(options)) {
+                plans.add(plan(choice, existence, options));
             } else {
-                skipped.accept(name);
+                skipped.accept(existence.whyLeftOut());
             }
-        });
+        }
         if (plans.isEmpty() && !options.keys()) {
             throw notFound(Checks.text("namespace", "none", "one of the deleted ones: " + String.join(", ", names)));
         }
@@ -195,7 +183,7 @@ record RestorePlan(
         return shards.stream().flatMap(shard -> shard.files.stream());
     }
 
-    private static RestorePlan plan(NamespaceChoice choice, Manifest last, RestoreOptions options) {
+    private static RestorePlan plan(NamespaceChoice choice, NamespaceExistence existence, RestoreOptions options) {
         List<NamespaceVersion> history = choice.history();
         NamespaceVersion version = choice.version();
         List<NamespaceVersion> generation = Lists.reverse(history).stream()
@@ -205,6 +193,7 @@ record RestorePlan(
         long until = untilMillis(options);
         List<String> notes = new ArrayList<>();
         choice.explain(options, notes::add);
+        existence.explain(notes::add);
         List<LostNamespace> removing = choice.lost().stream()
                 .filter(each -> each.removesFrom(version, options))
                 .toList();
@@ -217,7 +206,6 @@ record RestorePlan(
         RestoredSettings.compare(spec, version.record().getSpec(), "before the restored time", notes::add);
         RestoredSettings.compare(spec, history.get(0).record().getSpec(), "after it was created again", notes::add);
 
-        List<Long> times = generation.stream().map(NamespaceVersion::timeMillis).toList();
         List<Shard> shards = new ArrayList<>();
         int lastIncrement = 0;
         EarlierSettings earlier = new EarlierSettings(generation, until);
@@ -226,24 +214,19 @@ record RestorePlan(
             int number = shard;
             String label = name + "/" + shard;
             Consumer<String> note = text -> notes.add(label + " " + text);
-            List<ShardFile> files = ShardHistory.joined(
-                    generation.stream().map(each -> each.files().get(number)).toList(),
-                    until,
-                    options.undoRemovals(),
-                    note);
-            Shard chosen = options.undoRemovals()
-                    ? ShardHistory.asOf(files, times, until, note)
-                    : ShardHistory.latest(files, times, until, note);
+            ShardHistory shardHistory = new ShardHistory(generation, shard, options, note);
+            List<ShardFile> files = shardHistory.files();
+            Shard chosen = shardHistory.choose();
             List<EpochChange> copies = removing.stream()
                     .flatMap(each -> each.changesFrom(number, chosen))
                     .toList();
             shards.add(chosen.withRemovalsOf(copies));
-            ShardHistory.noteMaybeRemoved(copies, "in the lost namespace", note);
-            ShardHistory.noteForgotten(shards.get(shard).recoveries(), note);
+            shardHistory.noteMaybeRemoved(copies, "in the lost namespace");
+            shardHistory.noteForgotten(shards.get(shard).recoveries());
             NamespaceVersion holder =
                     generation.get(files.indexOf(shards.get(shard).last()));
             lastIncrement = Math.max(lastIncrement, holder.increment());
-            earlier.addShard(files, shards.get(shard).files().get(0));
+            earlier.addShard(files, chosen);
             if (spec.getRetention().getLatestPerKey()) {
                 shards.get(shard).kept().ifPresent(kept -> kept.noteUnknownValues(note));
             }
@@ -258,13 +241,7 @@ record RestorePlan(
                 .findFirst()
                 .filter(version::isOfSameNamespace)
                 .ifPresent(then -> RestoredGroups.noteLeftOut(then.record().getGroupsList(), groups, notes::add));
-        return new RestorePlan(
-                spec, groups, shards, !exists(last, version.record()), version.timeMillis(), lastIncrement, notes);
-    }
-
-    private static boolean exists(Manifest manifest, NamespaceRecord namespace) {
-        Long epoch = manifest.getExistingMap().get(namespace.getSpec().getName());
-        return epoch != null && epoch == namespace.getEpoch();
+        return new RestorePlan(spec, groups, shards, version.timeMillis(), lastIncrement, notes);
     }
 
     private static SkeinException notFound(String text) {

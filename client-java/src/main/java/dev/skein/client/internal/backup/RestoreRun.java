@@ -137,10 +137,7 @@ final class RestoreRun {
     }
 
     private void noteChoice(RestorePoint point, BackupDirectory newest) {
-        point.skipped()
-                .forEach(name ->
-                        notes.add(name + " is left out, because the backup does not show it at the restored time;"
-                                + " name it to restore it"));
+        notes.addAll(point.skipped());
         if (!point.backup().equals(newest)) {
             notes.add("the restore continues with increment "
                     + point.backup().catalog().getIncrements()
@@ -181,9 +178,6 @@ final class RestoreRun {
                 : 0;
         notes.addAll(plan.notes());
         notes.addAll(losses.notes());
-        if (plan.deleted()) {
-            notes.add(plan.name() + " was deleted after its last increment");
-        }
         noteChanges(request.getSpec(), spec);
         return new RestoreReport.Namespace(
                 spec.getName(), plan.name(), namespace.getEpoch(), spec.getShards(), messages, begun.getResumed());

@@ -12,6 +12,7 @@ import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ConsumerBacklog;
+import dev.skein.proto.replication.v1.ControlRecovery;
 import dev.skein.wire.ChannelHash;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,6 +128,19 @@ final class RestoredGroups {
                 groups.removeIf(each -> hasNameOf(each, group));
                 groups.add(group);
                 note.accept("consumer group " + group.getSpec().getName() + " is as it was before a forced recovery");
+            }
+        }
+    }
+
+    /** Removes the groups that only the survivor still had, because a recovery lost their deletion. */
+    static void dropRevived(
+            List<ConsumerGroup> earlier, ControlRecovery recovery, List<ConsumerGroup> groups, Consumer<String> note) {
+        for (ConsumerGroup group : List.copyOf(groups)) {
+            if (group.getStartedMs() < recovery.getTimeMs()
+                    && earlier.stream().noneMatch(each -> hasNameOf(each, group))) {
+                groups.remove(group);
+                note.accept("consumer group " + group.getSpec().getName()
+                        + " is left out, because a forced recovery undid its deletion");
             }
         }
     }

@@ -46,7 +46,6 @@ final class RestoredSettings {
             note.accept(later.getName()
                     + " has the looser of each retention limit from before and after a forced recovery");
         }
-        compare(spec.build(), earlier, "before a forced recovery", note);
         return spec.build();
     }
 

@@ -12,6 +12,7 @@ import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,6 +113,7 @@ final class ShardCopy {
 
     private ShardRecord copy(ExportRequest request, ExportStream stream, TransferMeter meter) {
         ExportChunk chunk = stream.next();
+        checkFollows(chunk.getEpoch());
         ShardFileWriter target = writerFor(request, chunk.getEpoch());
         while (chunk.getChannelsCount() == 0 && !chunk.hasEnd()) {
             target.write(chunk);
@@ -131,6 +133,15 @@ final class ShardCopy {
                 }
                 chunk = stream.next();
             }
+        }
+    }
+
+    /** Refuses an epoch that the backup has seen end. Its copy would replace the history after the recovery. */
+    private void checkFollows(long epoch) {
+        if (previous.filter(last -> last.epoch() != epoch
+                        && ShardLineage.epochsOf(List.of(last)).contains(epoch))
+                .isPresent()) {
+            throw ControlHistory.missedRecovery("the replica of " + shard.getNamespace() + "/" + shard.getShard());
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.RestorePlan.Shard;
 import dev.skein.client.internal.backup.format.ShardFile;
 import java.time.Instant;
@@ -14,31 +15,54 @@ import java.util.function.Consumer;
 /** Chooses the files that restore one shard at a time. Each forced recovery begins a new history with a full copy. */
 final class ShardHistory {
 
-    private ShardHistory() {}
+    private final List<NamespaceVersion> versions;
+    private final long until;
+    private final boolean undoRemovals;
+    private final Consumer<String> note;
 
-    /**
-     * Links a shard's files, oldest first. A full copy after the restored time continues the files before it unless its
-     * recovery is seen to have lost part of them. Only those have the messages that were removed in between.
-     */
-    static List<ShardFile> joined(List<ShardFile> files, long until, boolean undoRemovals, Consumer<String> note) {
-        List<ShardFile> all = new ArrayList<>(ShardFile.linked(files));
-        for (int i = 1; i < all.size(); i++) {
-            ShardFile file = all.get(i);
-            if (file.isFull() && file.record().getTimeMs() > until) {
-                all.set(i, asIncrement(all.subList(0, i), file, undoRemovals, note));
-            }
-        }
+    /** One for each of the versions. */
+    private final List<ShardFile> all = new ArrayList<>();
+
+    /** @param versions the namespace in each increment, oldest first */
+    ShardHistory(List<NamespaceVersion> versions, int shard, RestoreOptions options, Consumer<String> note) {
+        this.versions = versions;
+        this.until = RestorePlan.untilMillis(options);
+        this.undoRemovals = options.undoRemovals();
+        this.note = note;
+        all.addAll(ShardFile.linked(
+                versions.stream().map(each -> each.files().get(shard)).toList()));
+        join();
+    }
+
+    /** One for each of the versions. */
+    List<ShardFile> files() {
         return all;
     }
 
-    private static ShardFile asIncrement(
-            List<ShardFile> before, ShardFile full, boolean undoRemovals, Consumer<String> note) {
+    Shard choose() {
+        return undoRemovals ? asOf() : latest();
+    }
+
+    /**
+     * A full copy after the restored time continues the files before it unless its recovery is seen to have lost part of
+     * them. Only those have the messages that were removed in between.
+     */
+    private void join() {
+        for (int i = 1; i < all.size(); i++) {
+            ShardFile file = all.get(i);
+            if (file.isFull() && file.record().getTimeMs() > until) {
+                all.set(i, asIncrement(all.subList(0, i), file));
+            }
+        }
+    }
+
+    private ShardFile asIncrement(List<ShardFile> before, ShardFile full) {
         try {
             EpochChange change = new EpochChange(before, List.of(full));
             Optional<ShardFile> increment = change.asIncrement();
             if (increment.isPresent()) {
-                noteAssumption(change, undoRemovals, note);
-                noteForgotten(undoRemovals ? List.of() : List.of(change), note);
+                noteAssumption(change);
+                noteForgotten(undoRemovals ? List.of() : List.of(change));
             }
             return increment.orElse(full);
         } catch (BackupException damaged) {
@@ -47,7 +71,7 @@ final class ShardHistory {
         }
     }
 
-    private static void noteAssumption(EpochChange change, boolean undoRemovals, Consumer<String> note) {
+    private void noteAssumption(EpochChange change) {
         Shortfall assumed = new Shortfall();
         change.countMaybeRemoved(assumed);
         if (undoRemovals) {
@@ -63,7 +87,7 @@ final class ShardHistory {
      *
      * @param changes all lead from the same file
      */
-    static void noteForgotten(List<EpochChange> changes, Consumer<String> note) {
+    void noteForgotten(List<EpochChange> changes) {
         if (!changes.isEmpty()) {
             Shortfall forgotten = new Shortfall();
             changes.forEach(change -> change.countForgotten(forgotten));
@@ -75,7 +99,7 @@ final class ShardHistory {
     }
 
     /** @param where the later history that has removed the serials */
-    static void noteMaybeRemoved(List<EpochChange> changes, String where, Consumer<String> note) {
+    void noteMaybeRemoved(List<EpochChange> changes, String where) {
         Shortfall unknown = new Shortfall();
         changes.forEach(change -> change.countMaybeRemoved(unknown));
         unknown.note("restores messages whose serials were removed " + where + "; the backup cannot show whether those"
@@ -84,12 +108,11 @@ final class ShardHistory {
     }
 
     /** For a history whose full copy is after the restored time, and whose recovery is not. */
-    private static Optional<KeptMessages> kept(
-            List<ShardFile> all, int full, boolean undoRemovals, Consumer<String> note) {
+    private Optional<KeptMessages> kept(int full) {
         try {
-            EpochChange change = changeTo(all, full);
+            EpochChange change = changeTo(full);
             KeptMessages kept = KeptMessages.of(chain(all, full - 1), change);
-            noteAssumption(change, undoRemovals, note);
+            noteAssumption(change);
             return Optional.of(kept);
         } catch (BackupException failed) {
             if (failed.problem() != BackupException.Problem.DAMAGED) {
@@ -102,31 +125,31 @@ final class ShardHistory {
     }
 
     /** The history that the shard had at the time, with every removal that the backup knows. */
-    static Shard latest(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
+    private Shard latest() {
         int last = all.size() - 1;
         Deque<List<ShardFile>> later = new ArrayDeque<>();
         for (int i = last; i > 0; i--) {
             if (!all.get(i).isFull()) {
                 continue;
             }
-            EpochChange change = changeTo(all, i);
+            EpochChange change = changeTo(i);
             if (EpochChange.isRewound(all.get(i - 1), all.get(i))
-                    ? beginOfRewound(all, times, i) <= until
+                    ? beginOfRewound(i) <= until
                     : change.hasContinuedAt(until)) {
-                noteLosses(change, false, note);
+                noteLosses(change, false);
             } else {
                 later.addFirst(chain(all, last));
                 last = i - 1;
             }
         }
         List<ShardFile> files = chain(all, last);
-        int settled = lastSettled(files, until);
+        int settled = lastSettled(files);
         ShardFile end = all.get(last);
         List<EpochChange> recoveries =
                 later.stream().map(history -> new EpochChange(files, history)).toList();
         if (!recoveries.isEmpty()) {
             note.accept(beforeRecovery(end) + "; later deletions apply only to messages that the recovery kept");
-            noteMaybeRemoved(List.of(recoveries.getLast()), "after the recovery", note);
+            noteMaybeRemoved(List.of(recoveries.getLast()), "after the recovery");
         }
         int full = last + 1 - files.size();
         return new Shard(
@@ -134,13 +157,13 @@ final class ShardHistory {
                 settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
                 Optional.of(all.get(last)),
                 recoveries,
-                times.get(last),
+                versions.get(last).timeMillis(),
                 settled < 0 && full > 0 && all.get(full - 1).record().getTimeMs() <= until
-                        ? kept(all, full, false, note)
+                        ? kept(full)
                         : Optional.empty());
     }
 
-    private static EpochChange changeTo(List<ShardFile> all, int full) {
+    private EpochChange changeTo(int full) {
         return new EpochChange(all.subList(0, full), List.of(all.get(full)));
     }
 
@@ -149,7 +172,7 @@ final class ShardHistory {
      *
      * @param restoresForgotten whether the removals before its full copy are undone
      */
-    private static void noteLosses(EpochChange change, boolean restoresForgotten, Consumer<String> note) {
+    private void noteLosses(EpochChange change, boolean restoresForgotten) {
         try {
             long lost = change.lostSerials();
             if (lost > 0) {
@@ -157,7 +180,7 @@ final class ShardHistory {
                         + " backed-up messages in a forced recovery; to get them, restore until "
                         + timeOf(change.before()));
             }
-            noteForgotten(restoresForgotten ? List.of() : List.of(change), note);
+            noteForgotten(restoresForgotten ? List.of() : List.of(change));
             change.revived()
                     .note("got removed messages back in a forced recovery; delete them again, unless that has been"
                             + " done")
@@ -167,49 +190,52 @@ final class ShardHistory {
         }
     }
 
-    private static String beforeRecovery(ShardFile last) {
+    private String beforeRecovery(ShardFile last) {
         return "is restored from its backup before a forced recovery, which ends at " + timeOf(last);
     }
 
-    private static Instant timeOf(ShardFile file) {
-        return Instant.ofEpochMilli(file.record().getTimeMs());
+    /** A time that restores all of a file, and of the other shards in its increment, but precedes the next recovery. */
+    private Instant timeOf(ShardFile file) {
+        int position = all.indexOf(file);
+        long recoveryMillis = all.getLast().endOfEpoch(file.epoch()).orElse(Long.MAX_VALUE);
+        return Instant.ofEpochMilli(Math.min(versions.get(position).endMillis(), recoveryMillis - 1));
     }
 
     /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
-    static Shard asOf(List<ShardFile> all, List<Long> times, long until, Consumer<String> note) {
-        int settled = lastSettled(beforeRewind(all, times, until), until);
+    private Shard asOf() {
+        int settled = lastSettled(beforeRewind());
         for (int i = settled; i > 0; i--) {
             if (all.get(i).isFull()) {
-                noteLosses(changeTo(all, i), false, note);
+                noteLosses(changeTo(i), false);
             }
         }
-        boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
+        int next = settled + 1;
+        boolean continued = next < all.size() && !all.get(next).isFull();
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
-        if (file.isPresent() && !continued && settled + 1 < all.size()) {
-            EpochChange change = changeTo(all, settled + 1);
+        if (file.isPresent() && !continued && next < all.size()) {
+            EpochChange change = changeTo(next);
             if (change.hasContinuedAt(until)) {
-                noteLosses(change, true, note);
+                noteLosses(change, true);
                 note.accept("has no increment between a forced recovery and the restored time, so changes to rooms"
                         + " before the next one are not undone; to get the history before the recovery, restore until "
                         + timeOf(file.get()));
-                return asOf(all.subList(settled + 1, all.size()), times.subList(settled + 1, all.size()), until, note)
-                        .withKept(kept(all, settled + 1, true, note));
+                return new Shard(chain(all, next), Optional.empty(), Optional.empty(), List.of(), 0, kept(next));
             }
             note.accept(beforeRecovery(file.get()));
         }
         return new Shard(
-                chain(all, settled < 0 || continued ? settled + 1 : settled),
+                chain(all, settled < 0 || continued ? next : settled),
                 file,
                 file,
                 List.of(),
-                settled < 0 ? 0 : times.get(settled),
+                settled < 0 ? 0 : versions.get(settled).timeMillis(),
                 Optional.empty());
     }
 
     /** Omits a copy whose log time was set back, and its successors, if its history begins after the restored time. */
-    private static List<ShardFile> beforeRewind(List<ShardFile> all, List<Long> times, long until) {
+    private List<ShardFile> beforeRewind() {
         for (int i = 1; i < all.size(); i++) {
-            if (EpochChange.isRewound(all.get(i - 1), all.get(i)) && beginOfRewound(all, times, i) > until) {
+            if (EpochChange.isRewound(all.get(i - 1), all.get(i)) && beginOfRewound(i) > until) {
                 return all.subList(0, i);
             }
         }
@@ -217,11 +243,13 @@ final class ShardHistory {
     }
 
     /** The time of its recovery, or of its increment if that was not recorded. */
-    private static long beginOfRewound(List<ShardFile> all, List<Long> times, int full) {
-        return all.get(full).endOfEpoch(all.get(full - 1).epoch()).orElse(times.get(full));
+    private long beginOfRewound(int full) {
+        return all.get(full)
+                .endOfEpoch(all.get(full - 1).epoch())
+                .orElse(versions.get(full).timeMillis());
     }
 
-    private static int lastSettled(List<ShardFile> files, long until) {
+    private int lastSettled(List<ShardFile> files) {
         int settled = files.size() - 1;
         while (settled >= 0 && files.get(settled).record().getTimeMs() > until) {
             settled--;

@@ -7,6 +7,7 @@ import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
+import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.client.v1.GapCause;
@@ -76,7 +77,9 @@ class LostNamespaceTest {
 
     private static NamespaceVersion version(long epoch, ShardFile file) {
         return new NamespaceVersion(
-                1, 0, NamespaceRecord.newBuilder().setEpoch(epoch).build(), List.of(file));
+                Manifest.getDefaultInstance(),
+                NamespaceRecord.newBuilder().setEpoch(epoch).build(),
+                List.of(file));
     }
 
     private ShardFile file(long epoch, ChannelState.Builder channel, long... messageTimes) {

@@ -10,6 +10,7 @@ import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
 import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.replication.v1.ExportChunk;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,14 +34,14 @@ class RewoundLogTimeTest {
     @CsvSource({"150, 0", "250, 0", "299, 0", "300, 1", "9999, 1"})
     void theLaterHistoryBeginsWithItsIncrement(long until, int expected) {
         List<ShardFile> files = List.of(fullCopy(1, 200), fullCopy(2, 100));
-        List<Long> increments = List.of(210L, 300L);
+        List<NamespaceVersion> versions = List.of(version(1, 210, files.get(0)), version(1, 300, files.get(1)));
+        RestoreOptions options = RestoreOptions.defaults().withUntil(Instant.ofEpochMilli(until));
 
-        assertEquals(
-                files.get(expected),
-                ShardHistory.latest(files, increments, until, _ -> {}).last());
-        assertEquals(
-                files.get(expected),
-                ShardHistory.asOf(files, increments, until, _ -> {}).last());
+        for (RestoreOptions each : List.of(options, options.withUndoRemovals(true))) {
+            assertEquals(
+                    files.get(expected),
+                    new ShardHistory(versions, 0, each, _ -> {}).choose().last());
+        }
     }
 
     @Test
@@ -59,12 +61,15 @@ class RewoundLogTimeTest {
         before.addGroupsBuilder().getSpecBuilder().setName("lost");
         EarlierSettings settings = new EarlierSettings(
                 List.of(
-                        new NamespaceVersion(1, 210, before.build(), files.subList(0, 1)),
+                        new NamespaceVersion(manifest(210), before.build(), files.subList(0, 1)),
                         version(0, 300, files.get(1))),
                 250);
         List<ConsumerGroup> groups = new ArrayList<>();
 
-        settings.addShard(files, files.getFirst());
+        settings.addShard(
+                files,
+                new RestorePlan.Shard(
+                        files.subList(0, 1), Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty()));
         settings.preferGroupsIn(groups, _ -> {});
 
         assertEquals(before.getGroupsList(), groups);
@@ -72,7 +77,13 @@ class RewoundLogTimeTest {
 
     private static NamespaceVersion version(long epoch, long incrementMillis, ShardFile file) {
         return new NamespaceVersion(
-                1, incrementMillis, NamespaceRecord.newBuilder().setEpoch(epoch).build(), List.of(file));
+                manifest(incrementMillis),
+                NamespaceRecord.newBuilder().setEpoch(epoch).build(),
+                List.of(file));
+    }
+
+    private static Manifest manifest(long timeMillis) {
+        return Manifest.newBuilder().setTimeMs(timeMillis).build();
     }
 
     private ShardFile fullCopy(long epoch, long logTimeMillis) {

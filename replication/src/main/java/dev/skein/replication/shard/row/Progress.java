@@ -126,7 +126,8 @@ public final class Progress {
         }
         if (!recoveries.isEmpty()) {
             row.number(recoveries.size());
-            recoveries.forEach(each -> row.fixed(each.getEpoch()).number(each.getTimeMs()));
+            recoveries.forEach(
+                    each -> row.fixed(each.getEpoch()).number(each.getTimeMs()).number(each.getKeptUntilMs()));
         }
     }
 
@@ -155,6 +156,7 @@ public final class Progress {
             recorded.add(ShardRecovery.newBuilder()
                     .setEpoch(reader.fixedLong())
                     .setTimeMs(reader.number())
+                    .setKeptUntilMs(reader.number())
                     .build());
         }
         recoveries = List.copyOf(recorded);

@@ -1,6 +1,7 @@
 package dev.skein.server.admin.backup;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
 import dev.skein.proto.backup.v1.BeginBackupRequest;
@@ -79,11 +80,14 @@ public final class BackupServices implements AutoCloseable {
                 .setWithoutControlLeader(replication.controlLeader().isEmpty())
                 .setTimeMs(context.time().wallMillis())
                 .addAllGroups(GroupCopies.export(state, request.getNamespacesList()));
-        response.getControlBuilder().setVersion(state.getVersion()).addAllRecoveriesMs(state.getRecoveriesMsList());
-        state.getNamespacesList().stream()
-                .filter(namespace -> !namespace.getRestoring())
-                .forEach(namespace ->
-                        response.addNamespaces(namespace.toBuilder().clearPlacements()));
+        response.getControlBuilder().setVersion(state.getVersion()).addAllRecoveries(state.getRecoveriesList());
+        for (Namespace namespace : state.getNamespacesList()) {
+            if (namespace.getRestoring()) {
+                response.putRestoring(namespace.getSpec().getName(), namespace.getEpoch());
+            } else {
+                response.addNamespaces(namespace.toBuilder().clearPlacements());
+            }
+        }
         return response.build();
     }
 

@@ -81,9 +81,17 @@ public record ShardFile(
 
     /** When a forced recovery ended an earlier epoch of this shard. Empty if none did, or if it was not recorded. */
     public OptionalLong endOfEpoch(long earlier) {
-        List<ShardRecovery> recoveries = record.getRecoveriesList();
-        int next = recoveries.stream().map(ShardRecovery::getEpoch).toList().indexOf(earlier) + 1;
-        return next < recoveries.size() ? OptionalLong.of(recoveries.get(next).getTimeMs()) : OptionalLong.empty();
+        return recoveriesSince(earlier).stream()
+                .mapToLong(ShardRecovery::getTimeMs)
+                .findFirst();
+    }
+
+    /** The log time up to which the recoveries since an earlier epoch kept it. Empty if that was not recorded. */
+    public OptionalLong keptOfEpoch(long earlier) {
+        OptionalLong kept = recoveriesSince(earlier).stream()
+                .mapToLong(ShardRecovery::getKeptUntilMs)
+                .min();
+        return kept.orElse(0) == 0 ? OptionalLong.empty() : kept;
     }
 
     /** The last recorded forced recovery of this shard; 0 if there is none. */
@@ -187,6 +195,11 @@ public record ShardFile(
     /** The part of the file that precedes the channels. */
     FileDigest afterIds() {
         return record.hasAfterIds() ? record.getAfterIds() : record.getBeforeChannels();
+    }
+
+    private List<ShardRecovery> recoveriesSince(long epoch) {
+        List<ShardRecovery> all = record.getRecoveriesList();
+        return all.subList(all.stream().map(ShardRecovery::getEpoch).toList().indexOf(epoch) + 1, all.size());
     }
 
     private boolean hasDelta() {

@@ -1,0 +1,75 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
+import dev.skein.client.backup.BackupException;
+import dev.skein.core.Checks;
+import dev.skein.proto.backup.v1.BeginBackupResponse;
+import dev.skein.proto.backup.v1.ControlPosition;
+import dev.skein.proto.backup.v1.Manifest;
+import dev.skein.proto.replication.v1.ControlRecovery;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Compares states of the control group, which holds the namespaces, their settings and the consumer groups. */
+final class ControlHistory {
+
+    private ControlHistory() {}
+
+    /** Refuses a node whose state precedes the last increment's, because a restore takes that for the newest. */
+    static void checkFollows(Manifest last, BeginBackupResponse node) {
+        ControlPosition known = last.getControl();
+        ControlPosition now = node.getControl();
+        if (!known.getRecoveriesList().containsAll(now.getRecoveriesList())) {
+            return;
+        }
+        if (known.getRecoveriesCount() > 0
+                && precedes(node, known.getRecoveriesList().getLast(), last)) {
+            throw missedRecovery("the node");
+        }
+        if (node.getWithoutControlLeader() && now.getVersion() < known.getVersion()) {
+            String text = Checks.text(
+                            "version of the node's cluster state",
+                            now.getVersion(),
+                            "at least " + known.getVersion() + ", which the backup has")
+                    + "; the node has no leader of the control group: use another node or another backup"
+                    + " directory, or recover first";
+            throw new SkeinException(Reason.NO_LEADER, text, RetryAdvice.NEVER, Map.of());
+        }
+    }
+
+    /** A cluster that was built again from the same configuration has the same id, but only newer namespaces. */
+    private static boolean precedes(BeginBackupResponse node, ControlRecovery recovery, Manifest last) {
+        return !node.getControl().getRecoveriesList().contains(recovery)
+                && node.getNamespacesList().stream()
+                        .anyMatch(each -> last.getExistingMap().containsValue(each.getEpoch())
+                                || (each.getCreatedMs() != 0 && each.getCreatedMs() < recovery.getTimeMs()));
+    }
+
+    /** An old majority that reaches no survivor continues the history that a recovery has ended. */
+    static BackupException missedRecovery(String source) {
+        return new BackupException(
+                BackupException.Problem.OTHER_CLUSTER,
+                source + " has not taken part in a forced recovery that the backup has; stop the nodes that were"
+                        + " declared lost, and use a survivor or another backup directory");
+    }
+
+    /** The recorded forced recoveries between two increments, oldest first. */
+    private static Stream<ControlRecovery> recoveries(Manifest earlier, Manifest later) {
+        List<ControlRecovery> known = earlier.getControl().getRecoveriesList();
+        return later.getControl().getRecoveriesList().stream()
+                .filter(each -> earlier.hasControl() ? !known.contains(each) : each.getTimeMs() > earlier.getTimeMs());
+    }
+
+    /**
+     * Those that may have lost part of the earlier increment's state. The index alone does not rule that out, because
+     * the survivor may have been a deposed leader with entries of its own.
+     */
+    static Stream<ControlRecovery> losses(Manifest earlier, Manifest later) {
+        return recoveries(earlier, later)
+                .filter(each -> each.getKeptVersion() < earlier.getControl().getVersion()
+                        || (each.getKeptUntilMs() != 0 && each.getKeptUntilMs() < earlier.getTimeMs()));
+    }
+}

@@ -1,0 +1,274 @@
+package dev.skein.systemtests.backup;
+
+import static dev.skein.client.BlockingClient.await;
+import static dev.skein.client.RoomChange.add;
+import static dev.skein.client.RoomChange.ban;
+import static dev.skein.core.testing.Eventually.eventually;
+import static dev.skein.systemtests.backup.Histories.texts;
+import static dev.skein.systemtests.backup.RecoveryTimesIT.recover;
+import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.change;
+import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
+import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
+import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.users;
+import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.client.Deletion;
+import dev.skein.client.RoomChange;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.Namespace;
+import dev.skein.client.admin.NamespaceChange;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.PayloadFormat;
+import dev.skein.client.admin.Retention;
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.backup.offline.BackupPruner;
+import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupStart;
+import dev.skein.systemtests.cluster.ClusterRecipe;
+import dev.skein.systemtests.cluster.RunningCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A survivor has missed changes that the backup has, and the cluster is recovered from it. */
+class LostStateIT {
+
+    @TempDir
+    Path backup;
+
+    @TempDir
+    Path data;
+
+    @Test
+    void aRecoveryNeitherDeletesNorRevivesNamespacesAndGroupsOfAnEarlierTime() throws IOException {
+        AtomicLong goneEpoch = new AtomicLong();
+        loseChanges(
+                aCluster(),
+                client -> {
+                    goneEpoch.set(create(client, NamespaceSpec.named("gone")).epoch());
+                    await(client.groups().create(GroupSpec.of("old", "default:a"), GroupStart.earliest()));
+                },
+                client -> {
+                    await(client.admin().deleteNamespace("gone", goneEpoch.get()));
+                    await(client.groups().delete("old"));
+                    create(client, NamespaceSpec.named("fresh"));
+                    publish(client, "fresh:a", "lost");
+                },
+                (client, beforeLoss) -> {
+                    create(client, NamespaceSpec.named("later"));
+                    await(client.backups().create(backup, BackupOptions.defaults()));
+                    checkNamespaces(client, beforeLoss);
+                });
+    }
+
+    private void checkNamespaces(SkeinClient client, Instant beforeLoss) {
+        deleteAll(client);
+        RestoreReport earlier = restore(client, RestoreOptions.defaults().withUntil(beforeLoss));
+        assertEquals(List.of("default", "fresh", "later"), names(earlier));
+        assertEquals("lost", texts(client, "fresh:a"));
+        assertEquals(List.of(), await(client.groups().list()));
+        assertNotes(earlier, "gone is left out, because it had been deleted", "group old is left out");
+
+        deleteAll(client);
+        RestoreReport undone =
+                restore(client, RestoreOptions.defaults().withUntil(beforeLoss).withUndoRemovals(true));
+        assertEquals(List.of("default", "fresh"), names(undone));
+
+        deleteAll(client);
+        RestoreReport latest = restore(client, RestoreOptions.defaults());
+        assertEquals(List.of("default", "gone", "later"), names(latest));
+        assertNotes(latest, "fresh is left out, because a forced recovery lost", "gone had been deleted");
+    }
+
+    @Test
+    void aLostBanHoldsAlthoughItsSerialWasUsedAgainAndRemoved() throws IOException {
+        loseChanges(
+                aCluster(),
+                client -> {
+                    create(client, NamespaceSpec.named("rooms").withChanges().withParticipants());
+                    change(client, "rooms:a", RoomChange.create(), add("eve"));
+                    publish(client, "rooms:a", "kept");
+                    assertEquals("  kept", texts(client, "rooms:a"));
+                },
+                client -> {
+                    change(client, "rooms:a", ban("eve"));
+                    await(client.admin()
+                            .alterNamespace(NamespaceChange.of("rooms").withPayload(PayloadFormat.JSON)));
+                },
+                (client, beforeLoss) -> {
+                    assertEquals(4, publish(client, "rooms:a", "removed").serial());
+                    await(client.deletions().delete(Deletion.of("rooms:a", 3, 4)));
+                    await(client.backups().create(backup, BackupOptions.defaults()));
+                    RestoreOptions earlier =
+                            RestoreOptions.defaults().withNamespace("rooms").withUntil(beforeLoss);
+
+                    restore(client, earlier.withNewName("earlier"));
+                    assertEquals(List.of("ann"), users(client, "earlier:a"));
+                    assertEquals("  DELETED ", texts(client, "earlier:a"));
+                    assertNotes(restore(client, earlier.withNewName("undone").withUndoRemovals(true)), "check payload");
+                });
+    }
+
+    /** Below level 8, no recovery records what it has kept. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void theTimeInTheNoteRestoresWhatAllShardsLostAlsoAfterPruning(int level) throws IOException {
+        List<String> channels = IntStream.range(0, 8).mapToObj(i -> "wide:" + i).toList();
+        loseChanges(
+                aCluster().withNodeSetting("featureLevelMax", level),
+                client -> await(client.admin()
+                        .createNamespace(NamespaceSpec.named("wide").withShards(2))),
+                client -> channels.forEach(channel -> publish(client, channel, "lost")),
+                (client, beforeLoss) -> {
+                    publish(client, "wide:0", "new");
+                    await(client.deletions().delete(Deletion.of("wide:0", 1)));
+                    await(client.backups().create(backup, BackupOptions.defaults()));
+                    BackupPruner.prune(backup, beforeLoss, _ -> {});
+                    RestoreOptions wide = RestoreOptions.defaults().withNamespace("wide");
+                    Matcher note = Pattern.compile("restore until (\\S+Z)")
+                            .matcher(restore(client, wide.withNewName("latest"))
+                                    .notes()
+                                    .toString());
+                    assertTrue(note.find());
+
+                    RestoreReport report =
+                            restore(client, wide.withNewName("earlier").withUntil(Instant.parse(note.group(1))));
+
+                    assertEquals(channels.size(), report.namespaces().getFirst().messages());
+                    assertEquals(level < 8, report.notes().toString().contains("the same messages (1 in wide:0)"));
+                });
+    }
+
+    @Test
+    void aRecoveryThatLostNothingLeavesLaterGroupsAlone() throws IOException {
+        try (RunningCluster cluster = start(aCluster());
+                SkeinClient client = connect(cluster, cluster.nodes())) {
+            await(client.groups().create(GroupSpec.of("jobs", "default:a"), GroupStart.earliest()));
+            await(client.backups().create(backup, BackupOptions.defaults()));
+            await(client.groups().delete("jobs"));
+            await(client.groups().create(GroupSpec.of("jobs", "default:b"), GroupStart.earliest()));
+            Instant beforeLoss = SingleNodeBackups.moment();
+            cluster.crash(cluster.nodes().subList(1, 3));
+            recover(client, cluster.nodes().subList(1, 3));
+            publish(client, "b", "new");
+            await(client.backups().create(backup, BackupOptions.defaults()));
+            await(client.groups().delete("jobs"));
+
+            restore(client, RestoreOptions.defaults().withUntil(beforeLoss).withNewName("earlier"));
+
+            assertEquals(
+                    "earlier:b",
+                    await(client.groups().describe("jobs")).group().spec().channels());
+        }
+    }
+
+    /** At level 7, only the shard's epoch shows it. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void anOldMajorityCannotContinueTheBackup(int level) throws IOException {
+        try (RunningCluster cluster = start(aCluster().withNodeSetting("featureLevelMax", level))) {
+            List<String> survivor = cluster.nodes().subList(0, 1);
+            List<String> lost = cluster.nodes().subList(1, 3);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                publish(client, "a", "one");
+                cluster.crash(lost);
+                recover(client, lost);
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            cluster.crash(survivor);
+            cluster.start(lost);
+            try (SkeinClient client = connect(cluster, lost)) {
+                publish(client, "a", "of the old majority");
+                awaitControlLeader(client);
+
+                BackupException refused = assertThrows(
+                        BackupException.class, () -> await(client.backups().create(backup, BackupOptions.defaults())));
+
+                assertEquals(BackupException.Problem.OTHER_CLUSTER, refused.problem(), refused::toString);
+            }
+        }
+    }
+
+    /**
+     * @param kept runs while all nodes are up
+     * @param missed runs while the survivor is down, and an increment follows it
+     * @param recovered runs after the recovery, and gets a time just before the loss
+     */
+    private void loseChanges(
+            ClusterRecipe recipe,
+            Consumer<SkeinClient> kept,
+            Consumer<SkeinClient> missed,
+            BiConsumer<SkeinClient, Instant> recovered)
+            throws IOException {
+        try (RunningCluster cluster = start(recipe)) {
+            List<String> survivor = cluster.nodes().subList(0, 1);
+            List<String> lost = cluster.nodes().subList(1, 3);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                kept.accept(client);
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            cluster.crash(survivor);
+            try (SkeinClient client = connect(cluster, lost)) {
+                awaitControlLeader(client);
+                missed.accept(client);
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            Instant beforeLoss = SingleNodeBackups.moment();
+            cluster.crash(lost);
+            cluster.start(survivor);
+            try (SkeinClient client = connect(cluster, survivor)) {
+                recover(client, lost);
+                recovered.accept(client, beforeLoss);
+            }
+        }
+    }
+
+    private RunningCluster start(ClusterRecipe recipe) throws IOException {
+        return recipe.withRegions("eu").withZones(3).withShards(1).start(data);
+    }
+
+    private static void awaitControlLeader(SkeinClient client) {
+        eventually(() -> await(
+                client.admin().alterNamespace(NamespaceChange.of("default").withRetention(Retention.unlimited()))));
+    }
+
+    private static Namespace create(SkeinClient client, NamespaceSpec spec) {
+        return await(client.admin().createNamespace(spec.withShards(1)));
+    }
+
+    private static void deleteAll(SkeinClient client) {
+        await(client.admin().namespaces())
+                .forEach(
+                        each -> await(client.admin().deleteNamespace(each.spec().name(), each.epoch())));
+    }
+
+    private RestoreReport restore(SkeinClient client, RestoreOptions options) {
+        return await(client.backups().restore(backup, options));
+    }
+
+    private static List<String> names(RestoreReport report) {
+        return report.namespaces().stream().map(RestoreReport.Namespace::name).toList();
+    }
+
+    private static void assertNotes(RestoreReport report, String... notes) {
+        assertTrue(Stream.of(notes).allMatch(report.notes().toString()::contains), report::toString);
+    }
+}
