@@ -82,7 +82,7 @@ final class RestoreBackupCommand implements Runnable {
             description = "ZONE or REGION. Default: as in the backup, if possible.")
     private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
 
-    @Option(names = "--keys", description = "Also add the API keys of the last increment.")
+    @Option(names = "--keys", description = "Also add the API keys of the last increment, and any lost after --until.")
     private boolean keys;
 
     @Mixin

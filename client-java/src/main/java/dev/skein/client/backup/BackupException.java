@@ -13,7 +13,7 @@ public final class BackupException extends RuntimeException {
         DAMAGED,
         /** A later release wrote the backup. */
         NEWER_FORMAT,
-        /** The directory holds a backup of another cluster, or of a forced recovery that the node has missed. */
+        /** The directory holds a backup of another cluster, or of a history that this one does not continue. */
         OTHER_CLUSTER,
         /** Another backup is writing to the directory. */
         IN_USE,

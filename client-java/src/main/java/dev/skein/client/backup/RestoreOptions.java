@@ -112,7 +112,10 @@ public final class RestoreOptions {
         return with(copy -> copy.survivalGoal = goal);
     }
 
-    /** Whether to add the API keys of the last increment. Its revocations are added in any case. */
+    /**
+     * Whether to add the API keys of the last increment, and those that the cluster lost after the restored time.
+     * Revocations are added in any case.
+     */
     public RestoreOptions withKeys(boolean included) {
         return with(copy -> copy.keys = included);
     }

@@ -121,7 +121,9 @@ class BackupIT {
         RestoreReport report = restore(RESTORE.withShards(3));
 
         assertEquals(900, report.namespaces().get(0).messages());
-        assertEquals(List.of("chat has the home region us, because the cluster has no region eu"), report.notes());
+        assertEquals(
+                List.of("chat has the home region us, because the cluster has no region eu that can store it"),
+                report.notes());
         assertSameChannels("chat", target, "chat");
         assertEquals(retention, namespace(target, "chat").orElseThrow().spec().retention());
         Receipt again = target.blocking().publish("chat:0", message(0));

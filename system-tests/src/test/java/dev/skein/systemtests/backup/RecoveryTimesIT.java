@@ -74,7 +74,7 @@ class RecoveryTimesIT {
             try (SkeinClient client = connect(cluster, survivors)) {
                 SkeinException stale = assertThrows(
                         SkeinException.class, () -> await(client.backups().create(backup, ROOMS)));
-                assertEquals(Reason.NO_LEADER, stale.reason(), stale::toString);
+                assertEquals(Reason.READ_NOT_CONFIRMED, stale.reason(), stale::toString);
 
                 RecoveryReport report = recover(client, lost);
                 Instant afterRecovery = SingleNodeBackups.moment();

@@ -68,7 +68,7 @@ final class BackupRun {
         }
         Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
-            if (cluster.hasControl() && writer.backup().catalog().getIncrements() > 0) {
+            if (writer.backup().catalog().getIncrements() > 0) {
                 ControlHistory.checkFollows(
                         writer.backup().read(BackupDirectory::lastIncrement).manifest(), cluster);
             }

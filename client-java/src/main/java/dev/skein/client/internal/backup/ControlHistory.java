@@ -9,6 +9,7 @@ import dev.skein.proto.backup.v1.BeginBackupResponse;
 import dev.skein.proto.backup.v1.ControlPosition;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.replication.v1.ControlRecovery;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,30 +23,41 @@ final class ControlHistory {
     static void checkFollows(Manifest last, BeginBackupResponse node) {
         ControlPosition known = last.getControl();
         ControlPosition now = node.getControl();
-        if (!known.getRecoveriesList().containsAll(now.getRecoveriesList())) {
+        if (!node.hasControl()
+                || !known.getRecordsRecoveries()
+                || !known.getRecoveriesList().containsAll(now.getRecoveriesList())
+                || isRebuilt(last, node)) {
             return;
         }
         if (known.getRecoveriesCount() > 0
-                && precedes(node, known.getRecoveriesList().getLast(), last)) {
+                && !now.getRecoveriesList().contains(known.getRecoveriesList().getLast())) {
             throw missedRecovery("the node");
         }
-        if (node.getWithoutControlLeader() && now.getVersion() < known.getVersion()) {
+        if (now.getVersion() < known.getVersion()) {
             String text = Checks.text(
                             "version of the node's cluster state",
                             now.getVersion(),
                             "at least " + known.getVersion() + ", which the backup has")
-                    + "; the node has no leader of the control group: use another node or another backup"
-                    + " directory, or recover first";
-            throw new SkeinException(Reason.NO_LEADER, text, RetryAdvice.NEVER, Map.of());
+                    + "; try again at another node, or recover first if the control group has lost its quorum. If"
+                    + " the cluster's disks were rolled back, use another backup directory";
+            throw new SkeinException(Reason.READ_NOT_CONFIRMED, text, RetryAdvice.NEVER, Map.of());
         }
     }
 
     /** A cluster that was built again from the same configuration has the same id, but only newer namespaces. */
-    private static boolean precedes(BeginBackupResponse node, ControlRecovery recovery, Manifest last) {
-        return !node.getControl().getRecoveriesList().contains(recovery)
+    private static boolean isRebuilt(Manifest last, BeginBackupResponse node) {
+        return !(node.getNamespacesList().isEmpty() && node.getWithoutControlLeader())
                 && node.getNamespacesList().stream()
-                        .anyMatch(each -> last.getExistingMap().containsValue(each.getEpoch())
-                                || (each.getCreatedMs() != 0 && each.getCreatedMs() < recovery.getTimeMs()));
+                        .noneMatch(each -> last.getExistingMap().containsValue(each.getEpoch())
+                                || (each.getCreatedMs() != 0 && each.getCreatedMs() < last.getTimeMs()));
+    }
+
+    /** Whether the cluster may have lost state between two increments, by a recovery or by being built again. */
+    static boolean isBrokenBetween(Manifest earlier, Manifest later) {
+        return losses(earlier, later).findAny().isPresent()
+                || Collections.disjoint(
+                        earlier.getExistingMap().values(),
+                        later.getExistingMap().values());
     }
 
     /** An old majority that reaches no survivor continues the history that a recovery has ended. */

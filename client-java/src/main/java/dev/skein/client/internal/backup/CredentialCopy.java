@@ -68,7 +68,7 @@ final class CredentialCopy {
      *
      * @param last the backup's last increment with revocations
      */
-    int restore(BackupDirectory backup, Increment last, Consumer<String> note) {
+    int restore(BackupDirectory backup, Increment last, long untilMillis, Consumer<String> note) {
         if (!last.hasRevocations()) {
             note.accept(
                     "token revocations are not restored: the last increment was created by an earlier release, or without the permission admin");
@@ -77,7 +77,7 @@ final class CredentialCopy {
                     + last.revocationsIncrement()
                     + ": the later ones were created by an earlier release, or without the permission admin");
         }
-        List<HashedKey> keys = new ArrayList<>();
+        List<HashedKey> keys = new ArrayList<>(withKeys ? LostKeys.of(backup, untilMillis, note) : List.of());
         try {
             last.readKeys(page -> {
                 keys.addAll(withKeys ? page.getKeysList() : List.of());

@@ -215,6 +215,11 @@ final class EpochChange {
         return doubtful.sum() > 0;
     }
 
+    /** Whether an old majority added to the old epoch's files after the recovery. */
+    boolean continuedBeyondRecovery() {
+        return commonUntilMillis() < before.record().getTimeMs();
+    }
+
     /** No later message is in both epochs. An old majority may have continued its own beyond the recovery. */
     private long commonUntilMillis() {
         return Math.min(

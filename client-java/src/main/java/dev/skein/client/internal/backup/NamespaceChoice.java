@@ -59,7 +59,8 @@ record NamespaceChoice(
         NamespaceVersion before = lastUpTo(others, until);
         if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
             note.accept(name
-                    + " was deleted and created again; the earlier namespace is restored only if removals are undone");
+                    + " was deleted or lost, and created again; the earlier namespace is restored only if removals are"
+                    + " undone");
         } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {
             note.accept(name + " was created again, and has no increment before the restored time, so removals before"
                     + " its first one are not undone; the earlier namespace can be restored until "

@@ -85,11 +85,7 @@ public final class PruneRun {
 
     /** A shard's removals are those at the time of its copy, which can be long after the increment began. */
     private boolean isOld(Increment increment) {
-        long end = increment.namespaces().stream()
-                .flatMap(namespace -> increment.files(namespace).stream())
-                .mapToLong(ShardFile::endMillis)
-                .reduce(increment.manifest().getTimeMs(), Math::max);
-        return !Instant.ofEpochMilli(end).isAfter(keepFrom);
+        return !Instant.ofEpochMilli(increment.endMillis()).isAfter(keepFrom);
     }
 
     /** An unfinished copy would keep a full disk full. */

@@ -65,10 +65,11 @@ final class RestoreRun {
                 plans.stream().map(plan -> request(point, plan)).toList();
         checkNames(requests);
         checkBlocks(plans);
-        LateLetters letters = new LateLetters(backup, plans, RestorePlan.untilMillis(point.options()));
-        int keysAdded = credentials.restore(backup, listing, notes::add);
+        long until = RestorePlan.untilMillis(point.options());
+        LateLetters letters = new LateLetters(backup, plans, until);
+        int keysAdded = credentials.restore(backup, listing, until, notes::add);
         if (!backup.equals(newest)) {
-            new CredentialCopy(calls, false).restore(newest, newest.lastWithRevocations(), note -> {});
+            new CredentialCopy(calls, false).restore(newest, newest.lastWithRevocations(), until, note -> {});
         }
         long fileBytes = plans.stream()
                 .flatMap(RestorePlan::files)
@@ -227,7 +228,7 @@ final class RestoreRun {
     private void noteChanges(NamespaceSpec wanted, NamespaceSpec actual) {
         if (!wanted.getHomeRegion().equals(actual.getHomeRegion())) {
             notes.add(actual.getName() + " has the home region " + actual.getHomeRegion()
-                    + ", because the cluster has no region " + wanted.getHomeRegion());
+                    + ", because the cluster has no region " + wanted.getHomeRegion() + " that can store it");
         }
         if (wanted.getSurvivalGoal() != actual.getSurvivalGoal() || wanted.getVoters() > actual.getVoters()) {
             notes.add(actual.getName() + " has the survival goal " + goal(actual)

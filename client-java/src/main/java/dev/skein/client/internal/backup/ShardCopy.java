@@ -11,6 +11,7 @@ import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.ExportStart;
 import dev.skein.proto.replication.v1.MessageRun;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +114,10 @@ final class ShardCopy {
 
     private ShardRecord copy(ExportRequest request, ExportStream stream, TransferMeter meter) {
         ExportChunk chunk = stream.next();
-        checkFollows(chunk.getEpoch());
+        if (previous.isPresent()) {
+            checkFollows(previous.get(), request, chunk);
+        }
+        chunk = chunk.toBuilder().clearStart().build();
         ShardFileWriter target = writerFor(request, chunk.getEpoch());
         while (chunk.getChannelsCount() == 0 && !chunk.hasEnd()) {
             target.write(chunk);
@@ -136,12 +140,23 @@ final class ShardCopy {
         }
     }
 
-    /** Refuses an epoch that the backup has seen end. Its copy would replace the history after the recovery. */
-    private void checkFollows(long epoch) {
-        if (previous.filter(last -> last.epoch() != epoch
-                        && ShardLineage.epochsOf(List.of(last)).contains(epoch))
-                .isPresent()) {
-            throw ControlHistory.missedRecovery("the replica of " + shard.getNamespace() + "/" + shard.getShard());
+    /** Refuses a history that contradicts the last file. It would replace that file's history, or be mixed with it. */
+    private static void checkFollows(ShardFile last, ExportRequest request, ExportChunk first) {
+        String name = request.getNamespace() + "/" + request.getShard();
+        long epoch = first.getEpoch();
+        if (last.epoch() != epoch && ShardLineage.epochsOf(List.of(last)).contains(epoch)) {
+            throw ControlHistory.missedRecovery("the replica of " + name);
+        }
+        ShardRecord known = last.record();
+        ExportStart start = first.getStart();
+        if (first.hasStart()
+                && last.epoch() == epoch
+                && request.getAfterIndex() == known.getThroughIndex()
+                && (start.getTimeMsMin() > known.getTimeMs() || start.getShardSerialMax() < known.getShardSerial())) {
+            throw new BackupException(
+                    BackupException.Problem.OTHER_CLUSTER,
+                    "shard " + name + " has lost messages that the backup has, without a forced recovery; its disk may"
+                            + " have been rolled back. Keep this backup, and continue in another directory");
         }
     }
 

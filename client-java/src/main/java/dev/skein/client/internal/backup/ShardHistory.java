@@ -178,7 +178,10 @@ final class ShardHistory {
             if (lost > 0) {
                 note.accept((change.hasLostSerials() ? "" : "may have ") + "lost up to " + lost
                         + " backed-up messages in a forced recovery; to get them, restore until "
-                        + timeOf(change.before()));
+                        + timeOf(change.before())
+                        + (change.continuedBeyondRecovery()
+                                ? "; those that the lost nodes accepted after the recovery cannot be restored"
+                                : ""));
             }
             noteForgotten(restoresForgotten ? List.of() : List.of(change));
             change.revived()

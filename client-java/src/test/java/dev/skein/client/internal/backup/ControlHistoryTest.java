@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.skein.client.SkeinException;
 import dev.skein.client.backup.BackupException;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
 import dev.skein.proto.backup.v1.Manifest;
@@ -24,6 +25,15 @@ class ControlHistoryTest {
         BeginBackupResponse node = node(epoch, createdMillis).build();
 
         assertThrows(BackupException.class, () -> ControlHistory.checkFollows(last, node));
+    }
+
+    /** A learner that is cut off still names the last leader that it knew. */
+    @Test
+    void anOlderVersionIsRefusedAlthoughTheNodeKnowsALeader() {
+        BeginBackupResponse.Builder node =
+                node(EPOCH, 0).setControl(last.getControl().toBuilder().setVersion(49));
+
+        assertThrows(SkeinException.class, () -> ControlHistory.checkFollows(last, node.build()));
     }
 
     @Test
@@ -55,7 +65,11 @@ class ControlHistoryTest {
 
     private static Manifest last() {
         Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(2_000).putExisting("chat", EPOCH);
-        manifest.getControlBuilder().setVersion(50).addRecoveriesBuilder().setTimeMs(1_000);
+        manifest.getControlBuilder()
+                .setVersion(50)
+                .setRecordsRecoveries(true)
+                .addRecoveriesBuilder()
+                .setTimeMs(1_000);
         return manifest.build();
     }
 

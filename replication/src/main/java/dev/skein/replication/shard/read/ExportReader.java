@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.ExportStart;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.proto.replication.v1.RoomRecord;
@@ -60,6 +61,7 @@ final class ExportReader implements ShardExport {
     private Progress progress;
     private IndexedRuns index;
     private long throughIndex;
+    private boolean started;
     private boolean closed;
     private @Nullable IdExport ids;
 
@@ -99,10 +101,14 @@ final class ExportReader implements ShardExport {
             throw new ReplicationException(Reason.REASON_NO_REPLICA, "export: closed, or its replica has stopped");
         }
         ExportChunk.Builder chunk = ExportChunk.newBuilder().setEpoch(epoch);
+        if (!started && throughIndex > 0) {
+            chunk.setStart(start());
+        }
+        started = true;
         if (throughIndex < progress.index) {
             addRuns(chunk, bytesMax);
         } else if (!ids().addTo(chunk, bytesMax) && addChannels(chunk, bytesMax)) {
-            chunk.setEnd(summary()).addAllRecoveries(progress.recoveries);
+            chunk.setEnd(summary()).addAllRecoveries(progress.recoveries).setShardSerial(progress.shardSerial);
         }
         return chunk.setThroughIndex(throughIndex)
                 .setLastIndex(progress.index)
@@ -116,6 +122,27 @@ final class ExportReader implements ShardExport {
             closed = true;
             view.close();
         }
+    }
+
+    /** Looks at the retained entries on both sides of the index after which the export begins. */
+    private ExportStart start() {
+        ExportStart.Builder start = ExportStart.newBuilder().setShardSerialMax(progress.shardSerial);
+        byte[] next = Keys.numbered(Keys.ENTRIES, throughIndex + 1);
+        try (Cursor before = view.descending(
+                        Keys.numbered(Keys.ENTRIES, Math.min(progress.trimmedBelow, throughIndex)), next);
+                Cursor after = ChannelReader.retained(view, throughIndex + 1)) {
+            if (before.next()) {
+                start.setTimeMsMin(EntryRuns.timeMillis(before.value()));
+            }
+            if (after.next()) {
+                index.retained(EntryRuns.read(after.value())).stream()
+                        .flatMap(run -> run.run().slices().stream())
+                        .mapToLong(slice -> slice.shardSerial() - 1)
+                        .min()
+                        .ifPresent(start::setShardSerialMax);
+            }
+        }
+        return start.build();
     }
 
     private void addRuns(ExportChunk.Builder chunk, int bytesMax) {

@@ -80,7 +80,10 @@ public final class BackupServices implements AutoCloseable {
                 .setWithoutControlLeader(replication.controlLeader().isEmpty())
                 .setTimeMs(context.time().wallMillis())
                 .addAllGroups(GroupCopies.export(state, request.getNamespacesList()));
-        response.getControlBuilder().setVersion(state.getVersion()).addAllRecoveries(state.getRecoveriesList());
+        response.getControlBuilder()
+                .setVersion(state.getVersion())
+                .addAllRecoveries(state.getRecoveriesList())
+                .setRecordsRecoveries(FeatureGate.level(state) >= FeatureLevel.CROWDS);
         for (Namespace namespace : state.getNamespacesList()) {
             if (namespace.getRestoring()) {
                 response.putRestoring(namespace.getSpec().getName(), namespace.getEpoch());

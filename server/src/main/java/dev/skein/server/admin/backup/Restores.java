@@ -50,6 +50,8 @@ final class Restores {
         List<String> regions = Topology.stayingRegions(replication.control(), foundingRegions);
         boolean foreignHome = request.getAdaptHomeRegion()
                 && !(regions.contains(wanted.getHomeRegion())
+                        && !Topology.nodesIn(replication.control(), wanted.getHomeRegion())
+                                .isEmpty()
                         && NamespaceRules.permits(wanted, wanted.getHomeRegion()));
         NamespaceSpec spec = NamespaceChecks.accepted(
                 foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted, regions);

@@ -65,6 +65,14 @@ public record Increment(Storage storage, String directory, Manifest manifest, Li
                 .toList();
     }
 
+    /** The increment ended at this time or later. A shard can be copied long after it began. */
+    public long endMillis() {
+        return namespaces.stream()
+                .flatMap(namespace -> files(namespace).stream())
+                .mapToLong(ShardFile::endMillis)
+                .reduce(manifest.getTimeMs(), Math::max);
+    }
+
     /** False if it was created by an earlier release, or without the permission admin. */
     public boolean hasRevocations() {
         return manifest.hasKeys() || manifest.hasRevocations();

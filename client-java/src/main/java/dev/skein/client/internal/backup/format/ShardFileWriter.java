@@ -106,6 +106,7 @@ public final class ShardFileWriter implements AutoCloseable {
         return Optional.of(record.setThroughIndex(Math.max(record.getThroughIndex(), chunk.getThroughIndex()))
                 .setTimeMs(chunk.getTimeMs())
                 .addAllConsumers(chunk.getConsumersList())
+                .setShardSerial(chunk.getShardSerial())
                 .addAllRecoveries(chunk.getRecoveriesList())
                 .setFile(blocks.digest())
                 .build());

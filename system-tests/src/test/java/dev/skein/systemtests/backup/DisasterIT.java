@@ -1,0 +1,152 @@
+package dev.skein.systemtests.backup;
+
+import static dev.skein.client.BlockingClient.await;
+import static dev.skein.systemtests.backup.Histories.texts;
+import static dev.skein.systemtests.backup.RecoveryTimesIT.recover;
+import static dev.skein.systemtests.backup.RecoveryTimesIT.without;
+import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
+import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
+import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.MoreFiles;
+import dev.skein.client.Deletion;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.AccessKey;
+import dev.skein.client.admin.Capability;
+import dev.skein.client.admin.KeySpec;
+import dev.skein.client.admin.Permission;
+import dev.skein.client.admin.Quota;
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import dev.skein.systemtests.cluster.RunningCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backups of a cluster that loses its disks, its home region, or its latest writes. */
+class DisasterIT {
+
+    private static final BackupOptions WITH_KEYS = BackupOptions.defaults().withKeys(true);
+
+    @TempDir
+    Path backup;
+
+    @TempDir
+    Path data;
+
+    @Test
+    void anIncrementOfTheRebuiltClusterDoesNotHideTheEarlierKeys() throws IOException {
+        try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data)) {
+            String kept;
+            try (SkeinClient client = connect(cluster, cluster.nodes())) {
+                kept = createKey(client);
+                String revoked = createKey(client);
+                await(client.backups().create(backup, WITH_KEYS));
+                await(client.admin().revokeKey(revoked));
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            Instant beforeLoss = SingleNodeBackups.moment();
+            cluster.crash(cluster.nodes());
+            MoreFiles.deleteRecursively(disk(cluster));
+            cluster.start(cluster.nodes());
+            cluster.awaitAllLed();
+            try (SkeinClient client = connect(cluster, cluster.nodes())) {
+                await(client.backups().create(backup, WITH_KEYS));
+                RestoreOptions keys = RestoreOptions.defaults().withKeys(true);
+
+                RestoreReport latest = await(client.backups().restore(backup, keys.withNewName("latest")));
+                assertTrue(latest.notes().toString().contains("are left out (1)"), latest::toString);
+                assertEquals(List.of(), await(client.admin().keys()));
+
+                await(client.backups()
+                        .restore(backup, keys.withNewName("earlier").withUntil(beforeLoss)));
+                assertEquals(
+                        List.of(kept),
+                        await(client.admin().keys()).stream().map(AccessKey::id).toList());
+            }
+        }
+    }
+
+    /** The new messages lie before the backup's last index, or after it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShardWhoseDiskWasRolledBackIsRefused(boolean afterOtherEntries, @TempDir Path copy) throws IOException {
+        try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data)) {
+            try (SkeinClient client = connect(cluster, cluster.nodes())) {
+                publish(client, "a", "kept");
+                cluster.crash(cluster.nodes());
+                copyTree(disk(cluster), copy.resolve("disk"));
+                cluster.start(cluster.nodes());
+                List.of("old", "old").forEach(text -> publish(client, "a", text));
+                await(client.backups().create(backup, BackupOptions.defaults()));
+            }
+            cluster.crash(cluster.nodes());
+            MoreFiles.deleteRecursively(disk(cluster));
+            copyTree(copy.resolve("disk"), disk(cluster));
+            cluster.start(cluster.nodes());
+            try (SkeinClient client = connect(cluster, cluster.nodes())) {
+                for (int i = 0; afterOtherEntries && i < 10; i++) {
+                    await(client.deletions().delete(Deletion.of("a", 1)));
+                }
+                IntStream.range(0, 10).forEach(_ -> publish(client, "a", "new"));
+                // The control group passes the backup's version too.
+                IntStream.range(0, 10).forEach(_ -> createKey(client));
+
+                BackupException refused = assertThrows(
+                        BackupException.class, () -> await(client.backups().create(backup, BackupOptions.defaults())));
+
+                assertTrue(refused.getMessage().contains("rolled back"), refused::toString);
+            }
+        }
+    }
+
+    @Test
+    void aRestoreReplacesAHomeRegionThatWasLost() throws IOException {
+        try (RunningCluster cluster = aCluster().withShards(1).start(data);
+                SkeinClient client = connect(cluster, cluster.nodes("eu"))) {
+            publish(client, "a", "kept");
+            await(client.backups().create(backup, BackupOptions.defaults()));
+            List<String> lost = without(cluster.nodes(), cluster.nodes("eu"));
+            cluster.crash(lost);
+            recover(client, lost);
+
+            RestoreReport report = await(
+                    client.backups().restore(backup, RestoreOptions.defaults().withNewName("copy")));
+
+            assertEquals("kept", texts(client, "copy:a"));
+            assertTrue(report.notes().toString().contains("copy has the home region eu"), report::toString);
+        }
+    }
+
+    private static String createKey(SkeinClient client) {
+        List<Capability> capabilities = List.of(new Capability("*", List.of(Permission.PUBLISH)));
+        KeySpec spec = new KeySpec("test", capabilities, Quota.unlimited(), Optional.empty());
+        return await(client.admin().createKey(spec)).key().id();
+    }
+
+    private Path disk(RunningCluster cluster) {
+        return data.resolve("data").resolve(cluster.nodes().getFirst());
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+}
