@@ -34,7 +34,6 @@ import java.util.function.Supplier;
  */
 final class EpochChange {
 
-    private final List<ShardFile> earlierFiles;
     private final ShardFile before;
     private final List<ShardFile> laterFiles;
     private final ShardFile full;
@@ -62,13 +61,12 @@ final class EpochChange {
             List<ShardFile> later,
             Predicate<String> channels,
             Unrecorded unrecorded) {
-        this.earlierFiles = earlier;
         this.before = earlier.getLast();
         this.origin = origin.orElse(before);
         this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels, unrecorded);
-        this.tails = Suppliers.memoize(origin.isPresent() ? this::copiedTails : this::readTails);
         this.laterFiles = later;
         this.full = later.get(0);
+        this.tails = Suppliers.memoize(() -> origin.isPresent() ? Tail.ofCopy(shares) : Tail.ofRecovery(shares, earlier, full));
         this.after = later.getLast();
     }
 
@@ -91,30 +89,6 @@ final class EpochChange {
                 later,
                 channel -> ChannelHash.shardOf(channel, shards) == shard,
                 unrecorded);
-    }
-
-    /** The serials up to {@code shared} are the same in both epochs, and those from {@code firstNew} on are not. */
-    private static final class Tail {
-        long shared;
-        long firstNew;
-
-        Tail(long shared, long firstNew) {
-            this.shared = shared;
-            this.firstNew = firstNew;
-        }
-
-        void keep(MessageRun run) {
-            keep(run.getFirstSerial() + run.getBodiesCount() - 1);
-        }
-
-        void keep(long serial) {
-            shared = Math.max(shared, Math.min(serial, firstNew - 1));
-        }
-
-        void lose(MessageRun run) {
-            firstNew = Math.min(firstNew, run.getFirstSerial());
-            shared = Math.min(shared, firstNew - 1);
-        }
     }
 
     @FunctionalInterface
@@ -205,7 +179,7 @@ final class EpochChange {
     void forEachKeptSerial(ObjLongConsumer<ChannelState> target) {
         join((old, shared, later) -> {
             Tail tail = tails.get().get(old.getChannel());
-            target.accept(old, tail == null ? shared : tail.firstNew - 1);
+            target.accept(old, tail == null ? shared : tail.possible());
         });
     }
 
@@ -217,18 +191,12 @@ final class EpochChange {
 
     /** Whether an old majority added to the old epoch's files after the recovery. */
     boolean continuedBeyondRecovery() {
-        return commonUntilMillis() < before.record().getTimeMs();
-    }
-
-    /** No later message is in both epochs. An old majority may have continued its own beyond the recovery. */
-    private long commonUntilMillis() {
-        return Math.min(
-                before.record().getTimeMs(), full.endOfEpoch(before.epoch()).orElse(Long.MAX_VALUE) - 1);
+        return Tail.commonUntilMillis(before, full) < before.record().getTimeMs();
     }
 
     /** Counts the full copy's runs up to the old file's end. In its last millisecond, the serials decide. */
     private long repeatedRuns() {
-        long endMillis = commonUntilMillis();
+        long endMillis = Tail.commonUntilMillis(before, full);
         LongAdder repeated = new LongAdder();
         Map<String, NavigableSet<Long>> atEnd = new HashMap<>();
         ShardFile.forEachRun(List.of(full), run -> {
@@ -268,7 +236,7 @@ final class EpochChange {
                     gone.removeAll(removed(cursor.find(old.getChannelBytes())));
                     target.add(
                             old.getChannel(),
-                            count(gone, shared + 1, Math.min(old.getLastSerial(), tail.firstNew - 1)));
+                            count(gone, shared + 1, Math.min(old.getLastSerial(), tail.possible())));
                 }
             });
         }
@@ -355,65 +323,9 @@ final class EpochChange {
         try (ChannelCursor cursor = new ChannelCursor(Optional.of(after))) {
             shares.forEach((old, share) -> {
                 Tail tail = known.get(old.getChannel());
-                visitor.visit(old, tail == null ? share.assumed() : tail.shared, cursor.find(old.getChannelBytes()));
+                visitor.visit(old, tail == null ? share.assumed() : tail.shared(), cursor.find(old.getChannelBytes()));
             });
         }
-    }
-
-    /** Another namespace may have been copied from a history that shares an unknown part with the old epoch. */
-    private Map<String, Tail> copiedTails() {
-        Map<String, Tail> found = new HashMap<>();
-        shares.forEach((old, share) -> {
-            if (share.possible() > share.assumed()) {
-                found.put(old.getChannel(), new Tail(share.assumed(), share.possible() + 1));
-            }
-        });
-        return found;
-    }
-
-    /** A message that is not newer than the old epoch's file was kept by the recovery, and so were those before it. */
-    private Map<String, Tail> readTails() {
-        Map<String, Tail> found = new HashMap<>();
-        shares.forEach((old, share) -> {
-            if (old.getLastSerial() > share.assumed() && share.laterSerial() > 0) {
-                found.put(old.getChannel(), new Tail(share.assumed(), share.laterSerial() + 1));
-            }
-        });
-        long commonMillis = commonUntilMillis();
-        LongAccumulator newestKept = new LongAccumulator(Math::max, 0);
-        ShardFile.forEachRun(found.isEmpty() ? List.of() : List.of(full), run -> {
-            Tail tail = found.get(run.getChannel());
-            if (run.getTimeMs() <= commonMillis) {
-                newestKept.accumulate(run.getTimeMs());
-            }
-            if (tail != null && run.getTimeMs() <= commonMillis) {
-                tail.keep(run);
-            } else if (tail != null) {
-                tail.lose(run);
-            }
-        });
-        if (!found.isEmpty()) {
-            // An entry can be stamped a moment before the one that precedes it.
-            full.keptOfEpoch(before.epoch()).ifPresent(kept -> cutAt(Math.max(kept, newestKept.get()), found));
-        }
-        return found;
-    }
-
-    /** Decides on the serials that the later epoch has removed, by the time of the last entry that it kept. */
-    private void cutAt(long keptMillis, Map<String, Tail> found) {
-        if (before.record().getTimeMs() <= keptMillis) {
-            before.forEachChannel(old ->
-                    Optional.ofNullable(found.get(old.getChannel())).ifPresent(tail -> tail.keep(old.getLastSerial())));
-            return;
-        }
-        ShardFile.forEachRun(ShardHistory.chain(earlierFiles, earlierFiles.size() - 1), run -> {
-            Tail tail = found.get(run.getChannel());
-            if (tail != null && run.getTimeMs() <= keptMillis) {
-                tail.keep(run);
-            } else if (tail != null) {
-                tail.lose(run);
-            }
-        });
     }
 
     /** Without records, the channel was forgotten with all its messages. */
