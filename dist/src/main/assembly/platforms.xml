@@ -55,6 +55,9 @@
     <uncompressed jar="lib/skein-proto-*.jar"/>
     <uncompressed jar="lib/proto-google-common-protos-*.jar"/>
     <uncompressed jar="lib/grpc-services-*.jar"/>
+    <uncompressed jar="lib/guava-*.jar"/>
+    <uncompressed jar="lib/skein-replication-*.jar"/>
+    <uncompressed jar="lib/skein-server-*.jar"/>
     <uncompressed jar="lib/tools/skein-client-*.jar"/>
     <uncompressed jar="lib/s3/s3-*.jar"/>
     <uncompressed jar="lib/s3/regions-*.jar"/>
