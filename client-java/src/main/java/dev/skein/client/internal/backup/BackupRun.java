@@ -25,10 +25,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,12 +71,17 @@ final class BackupRun {
         Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
             if (writer.backup().catalog().getIncrements() > 0) {
+                BackupDirectory backup = writer.backup();
                 ControlHistory.checkFollows(
-                        writer.backup().read(BackupDirectory::lastIncrement).manifest(), cluster);
+                        backup.read(BackupDirectory::lastIncrement).manifest(),
+                        cluster,
+                        () -> backup.read(BackupRun::namespaceEpochs));
             }
             Map<String, ShardFile> latest = writer.backup().read(BackupRun::latestFiles);
             IncrementWriter increment = writer.nextIncrement();
-            Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
+            Manifest.Builder manifest = Manifest.newBuilder()
+                    .setTimeMs(cluster.getTimeMs())
+                    .setWithoutQuorum(options.allowStale() || cluster.getWithoutControlLeader());
             if (cluster.hasControl()) {
                 manifest.setControl(cluster.getControl());
             }
@@ -159,6 +166,13 @@ final class BackupRun {
             }
         }
         return copies;
+    }
+
+    private static Set<Long> namespaceEpochs(BackupDirectory backup) {
+        Set<Long> epochs = new HashSet<>();
+        backup.forEachIncrement(
+                each -> epochs.addAll(each.manifest().getExistingMap().values()));
+        return epochs;
     }
 
     /** By file name. Also refuses to add to a backup that has lost a file. Only verification finds corrupt ones. */

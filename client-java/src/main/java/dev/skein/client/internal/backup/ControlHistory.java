@@ -12,6 +12,8 @@ import dev.skein.proto.replication.v1.ControlRecovery;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Compares states of the control group, which holds the namespaces, their settings and the consumer groups. */
@@ -19,45 +21,54 @@ final class ControlHistory {
 
     private ControlHistory() {}
 
-    /** Refuses a node whose state precedes the last increment's, because a restore takes that for the newest. */
-    static void checkFollows(Manifest last, BeginBackupResponse node) {
+    /**
+     * Refuses a node whose state precedes the last increment's, because a restore takes that for the newest.
+     *
+     * @param epochs of the namespaces in all increments
+     */
+    static void checkFollows(Manifest last, BeginBackupResponse node, Supplier<Set<Long>> epochs) {
         ControlPosition known = last.getControl();
         ControlPosition now = node.getControl();
         if (!node.hasControl()
                 || !known.getRecordsRecoveries()
-                || !known.getRecoveriesList().containsAll(now.getRecoveriesList())
-                || isRebuilt(last, node)) {
+                || !known.getRecoveriesList().containsAll(now.getRecoveriesList())) {
             return;
         }
-        if (known.getRecoveriesCount() > 0
-                && !now.getRecoveriesList().contains(known.getRecoveriesList().getLast())) {
+        boolean missed = known.getRecoveriesCount() > 0
+                && !now.getRecoveriesList().contains(known.getRecoveriesList().getLast());
+        if ((!missed && now.getVersion() >= known.getVersion()) || isRebuilt(node, epochs.get())) {
+            return;
+        }
+        if (missed) {
             throw missedRecovery("the node");
         }
-        if (now.getVersion() < known.getVersion()) {
-            String text = Checks.text(
-                            "version of the node's cluster state",
-                            now.getVersion(),
-                            "at least " + known.getVersion() + ", which the backup has")
-                    + "; try again at another node, or recover first if the control group has lost its quorum. If"
-                    + " the cluster's disks were rolled back, use another backup directory";
-            throw new SkeinException(Reason.READ_NOT_CONFIRMED, text, RetryAdvice.NEVER, Map.of());
-        }
+        String text = Checks.text(
+                        "version of the node's cluster state",
+                        now.getVersion(),
+                        "at least " + known.getVersion() + ", which the backup has")
+                + "; try again at another node, or recover first if the control group has lost its quorum. If"
+                + " the cluster's disks were rolled back, use another backup directory";
+        throw new SkeinException(Reason.READ_NOT_CONFIRMED, text, RetryAdvice.NEVER, Map.of());
     }
 
-    /** A cluster that was built again from the same configuration has the same id, but only newer namespaces. */
-    private static boolean isRebuilt(Manifest last, BeginBackupResponse node) {
+    /**
+     * A cluster that was built again from the same configuration has the same id, but other namespaces. A node that has
+     * restarted without a quorum may list none.
+     */
+    private static boolean isRebuilt(BeginBackupResponse node, Set<Long> epochs) {
         return !(node.getNamespacesList().isEmpty() && node.getWithoutControlLeader())
-                && node.getNamespacesList().stream()
-                        .noneMatch(each -> last.getExistingMap().containsValue(each.getEpoch())
-                                || (each.getCreatedMs() != 0 && each.getCreatedMs() < last.getTimeMs()));
+                && node.getNamespacesList().stream().noneMatch(each -> epochs.contains(each.getEpoch()));
+    }
+
+    /** Whether the cluster may have been built again between two increments. */
+    static boolean isRebuiltBetween(Manifest earlier, Manifest later) {
+        return Collections.disjoint(
+                earlier.getExistingMap().values(), later.getExistingMap().values());
     }
 
     /** Whether the cluster may have lost state between two increments, by a recovery or by being built again. */
     static boolean isBrokenBetween(Manifest earlier, Manifest later) {
-        return losses(earlier, later).findAny().isPresent()
-                || Collections.disjoint(
-                        earlier.getExistingMap().values(),
-                        later.getExistingMap().values());
+        return losses(earlier, later).findAny().isPresent() || isRebuiltBetween(earlier, later);
     }
 
     /** An old majority that reaches no survivor continues the history that a recovery has ended. */
@@ -77,11 +88,14 @@ final class ControlHistory {
 
     /**
      * Those that may have lost part of the earlier increment's state. The index alone does not rule that out, because
-     * the survivor may have been a deposed leader with entries of its own.
+     * the survivor may have been a deposed leader with entries of its own. It must also have a command that follows the
+     * increment, such as the one that records it.
      */
     static Stream<ControlRecovery> losses(Manifest earlier, Manifest later) {
         return recoveries(earlier, later)
                 .filter(each -> each.getKeptVersion() < earlier.getControl().getVersion()
-                        || (each.getKeptUntilMs() != 0 && each.getKeptUntilMs() < earlier.getTimeMs()));
+                        || (!earlier.getWithoutQuorum()
+                                && each.getKeptUntilMs() != 0
+                                && each.getKeptUntilMs() < earlier.getTimeMs()));
     }
 }

@@ -9,6 +9,7 @@ import dev.skein.proto.backup.v1.ExportKeysResponse;
 import dev.skein.proto.backup.v1.HashedKey;
 import dev.skein.proto.backup.v1.ImportKeysResponse;
 import dev.skein.proto.backup.v1.Keys;
+import dev.skein.proto.backup.v1.Manifest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,15 @@ final class CredentialCopy {
                     .forEach(id -> note.accept("API key " + id + " is left out, because it was revoked"));
         }
         return added;
+    }
+
+    /** A later list of revocations covers an increment without one only if the cluster has lost nothing in between. */
+    static void noteGap(Increment increment, Manifest next, Consumer<String> note) {
+        if (!increment.hasRevocations() && ControlHistory.isBrokenBetween(increment.manifest(), next)) {
+            note.accept("token revocations are not restored if the cluster lost them after increment "
+                    + increment.manifest().getIncrement() + ", which has no list of them; the same holds for erased"
+                    + " users, so erase them again");
+        }
     }
 
     private static <T> List<List<T>> portions(List<T> all, int size) {

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -66,7 +65,8 @@ final class EpochChange {
         this.shares = new SharedSerials(earlier, this.origin.epoch(), later.get(0), channels, unrecorded);
         this.laterFiles = later;
         this.full = later.get(0);
-        this.tails = Suppliers.memoize(() -> origin.isPresent() ? Tail.ofCopy(shares) : Tail.ofRecovery(shares, earlier, full));
+        this.tails = Suppliers.memoize(
+                () -> origin.isPresent() ? Tail.ofCopy(shares) : Tail.ofRecovery(shares, earlier, full));
         this.after = later.getLast();
     }
 
@@ -235,8 +235,7 @@ final class EpochChange {
                     RangeSet<Long> gone = removed(later);
                     gone.removeAll(removed(cursor.find(old.getChannelBytes())));
                     target.add(
-                            old.getChannel(),
-                            count(gone, shared + 1, Math.min(old.getLastSerial(), tail.possible())));
+                            old.getChannel(), count(gone, shared + 1, Math.min(old.getLastSerial(), tail.possible())));
                 }
             });
         }

@@ -23,6 +23,7 @@ final class NamespaceExistence {
     private OptionalLong creation = OptionalLong.empty();
 
     private OptionalLong deletion = OptionalLong.empty();
+    private boolean rebuilt;
 
     /** @param manifests of all increments, newest first */
     NamespaceExistence(List<Manifest> manifests, NamespaceChoice choice) {
@@ -34,6 +35,7 @@ final class NamespaceExistence {
             Manifest before = manifests.get(i);
             Manifest after = manifests.get(i - 1);
             ControlHistory.losses(before, after).forEach(recovery -> compare(before, after, recovery));
+            rebuilt |= existsIn(before) && ControlHistory.isRebuiltBetween(before, after);
         }
     }
 
@@ -70,7 +72,7 @@ final class NamespaceExistence {
         if (creation.isPresent()) {
             note.accept(name + " is not in the cluster, because a forced recovery lost its creation");
         } else if (!existsIn(manifests.getFirst())) {
-            note.accept(name + " was deleted after its last increment");
+            note.accept(name + " was deleted after its last increment" + (rebuilt ? ", or lost with its cluster" : ""));
         } else if (deletion.isPresent()) {
             note.accept(name + " had been deleted, which a forced recovery undid");
         }

@@ -94,8 +94,8 @@ record RestorePlan(
         }
     }
 
-    /** @param skipped gets a note for each namespace that is left out because it did not exist */
-    static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> skipped) {
+    /** @param note told of what is left out, such as a namespace that did not exist */
+    static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> note) {
         long until = untilMillis(options);
         List<String> wanted = options.namespaces();
         Set<String> names = new TreeSet<>();
@@ -103,6 +103,9 @@ record RestorePlan(
         List<Manifest> manifests = new ArrayList<>();
         backup.forEachIncrement(increment -> {
             Manifest manifest = increment.manifest();
+            if (!manifests.isEmpty()) {
+                CredentialCopy.noteGap(increment, manifests.getLast(), note);
+            }
             manifests.add(manifest);
             for (NamespaceRecord record : increment.namespaces()) {
                 String name = record.getSpec().getName();
@@ -129,7 +132,7 @@ record RestorePlan(
             if (!wanted.isEmpty() || existence.isIncluded(options)) {
                 plans.add(plan(choice, existence, options));
             } else {
-                skipped.accept(existence.whyLeftOut());
+                note.accept(existence.whyLeftOut());
             }
         }
         if (plans.isEmpty() && !options.keys()) {

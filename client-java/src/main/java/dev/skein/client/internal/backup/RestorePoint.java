@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * What a restore reads: the backup up to an increment, and up to a time. Both are part of the restore's id, which the
  * cluster keeps. An interrupted restore therefore finds them again after the backup has grown or the clock has moved.
  */
-record RestorePoint(BackupDirectory backup, RestoreOptions options, List<RestorePlan> plans, List<String> skipped) {
+record RestorePoint(BackupDirectory backup, RestoreOptions options, List<RestorePlan> plans, List<String> notes) {
 
     /** The increment, the time and a hash. */
     private static final Pattern ID = Pattern.compile("(\\d{1,9})\\.(\\d{1,18})?\\.\\p{XDigit}{32}");
@@ -56,8 +56,8 @@ record RestorePoint(BackupDirectory backup, RestoreOptions options, List<Restore
     }
 
     private static RestorePoint of(BackupDirectory backup, RestoreOptions options) {
-        List<String> skipped = new ArrayList<>();
-        return new RestorePoint(backup, options, RestorePlan.of(backup, options, skipped::add), skipped);
+        List<String> notes = new ArrayList<>();
+        return new RestorePoint(backup, options, RestorePlan.of(backup, options, notes::add), notes);
     }
 
     /** Empty if the id is that of a restore with another backup or other options. */

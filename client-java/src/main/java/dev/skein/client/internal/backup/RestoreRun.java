@@ -138,7 +138,7 @@ final class RestoreRun {
     }
 
     private void noteChoice(RestorePoint point, BackupDirectory newest) {
-        notes.addAll(point.skipped());
+        notes.addAll(point.notes());
         if (!point.backup().equals(newest)) {
             notes.add("the restore continues with increment "
                     + point.backup().catalog().getIncrements()

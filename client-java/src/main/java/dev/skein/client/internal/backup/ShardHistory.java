@@ -177,11 +177,7 @@ final class ShardHistory {
             long lost = change.lostSerials();
             if (lost > 0) {
                 note.accept((change.hasLostSerials() ? "" : "may have ") + "lost up to " + lost
-                        + " backed-up messages in a forced recovery; to get them, restore until "
-                        + timeOf(change.before())
-                        + (change.continuedBeyondRecovery()
-                                ? "; those that the lost nodes accepted after the recovery cannot be restored"
-                                : ""));
+                        + " backed-up messages in a forced recovery; " + howToGetLost(change));
             }
             noteForgotten(restoresForgotten ? List.of() : List.of(change));
             change.revived()
@@ -191,6 +187,18 @@ final class ShardHistory {
         } catch (BackupException damaged) {
             note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
         }
+    }
+
+    private String howToGetLost(EpochChange change) {
+        Instant time = timeOf(change.before());
+        NamespaceVersion holder = versions.get(all.indexOf(change.before()));
+        if (holder.record().getCopiedIn() != 0 && time.toEpochMilli() < holder.timeMillis()) {
+            return "they cannot be restored, because the backup was pruned beyond that recovery";
+        }
+        return "to get them, restore until " + time
+                + (change.continuedBeyondRecovery()
+                        ? "; those that the lost nodes accepted after the recovery cannot be restored"
+                        : "");
     }
 
     private String beforeRecovery(ShardFile last) {

@@ -55,7 +55,8 @@ final class Tail {
 
     /** No later message is in both epochs. An old majority may have continued its own beyond the recovery. */
     static long commonUntilMillis(ShardFile before, ShardFile full) {
-        return Math.min(before.record().getTimeMs(), full.endOfEpoch(before.epoch()).orElse(Long.MAX_VALUE) - 1);
+        return Math.min(
+                before.record().getTimeMs(), full.endOfEpoch(before.epoch()).orElse(Long.MAX_VALUE) - 1);
     }
 
     /** The serials up to this one are the same in both histories. */

@@ -8,51 +8,54 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.backup.BackupException;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
 import dev.skein.proto.backup.v1.Manifest;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The last increment is of version 50, at the time 2,000, after a recovery at 1,000. */
 class ControlHistoryTest {
 
     private static final long EPOCH = 7;
+    private static final long EARLIER_EPOCH = 6;
 
     private final Manifest last = last();
 
     @ParameterizedTest
-    @CsvSource({"7, 0", "8, 999"})
-    void aNodeWithANamespaceFromBeforeTheRecoveryMustKnowIt(long epoch, long createdMillis) {
-        BeginBackupResponse node = node(epoch, createdMillis).build();
+    @ValueSource(longs = {EPOCH, EARLIER_EPOCH})
+    void aNodeWithANamespaceOfAnyIncrementMustKnowTheRecovery(long epoch) {
+        BeginBackupResponse node = node(epoch).build();
 
-        assertThrows(BackupException.class, () -> ControlHistory.checkFollows(last, node));
+        assertThrows(BackupException.class, () -> check(node));
     }
 
     /** A learner that is cut off still names the last leader that it knew. */
     @Test
     void anOlderVersionIsRefusedAlthoughTheNodeKnowsALeader() {
         BeginBackupResponse.Builder node =
-                node(EPOCH, 0).setControl(last.getControl().toBuilder().setVersion(49));
+                node(EPOCH).setControl(last.getControl().toBuilder().setVersion(49));
 
-        assertThrows(SkeinException.class, () -> ControlHistory.checkFollows(last, node.build()));
+        assertThrows(SkeinException.class, () -> check(node.build()));
     }
 
     @Test
     void aClusterThatWasBuiltAgainMayContinueTheBackup() {
-        assertDoesNotThrow(
-                () -> ControlHistory.checkFollows(last, node(8, 3_000).build()));
+        assertDoesNotThrow(() -> check(node(8).build()));
     }
 
     @Test
     void aLaterRecoveryMayHaveLostTheRecordOfAnEarlierOne() {
-        BeginBackupResponse.Builder node = node(EPOCH, 0).setWithoutControlLeader(true);
+        BeginBackupResponse.Builder node = node(EPOCH).setWithoutControlLeader(true);
         node.getControlBuilder().addRecoveriesBuilder().setTimeMs(3_000);
 
-        assertDoesNotThrow(() -> ControlHistory.checkFollows(last, node.build()));
+        assertDoesNotThrow(() -> check(node.build()));
     }
 
     @ParameterizedTest
-    @CsvSource({"50, 2000, 0", "50, 0, 0", "49, 2500, 1", "51, 1999, 1"})
-    void aRecoveryIsALossIfItsIndexOrItsTimePrecedesTheIncrement(long version, long keptMillis, long losses) {
+    @CsvSource({"50, 2000, false, 0", "50, 0, false, 0", "49, 2500, true, 1", "51, 1999, false, 1", "50, 1, true, 0"})
+    void aRecoveryIsALossIfItsIndexOrItsTimePrecedesTheIncrement(
+            long version, long keptMillis, boolean duringOutage, long losses) {
         Manifest.Builder next = last.toBuilder().setTimeMs(4_000);
         next.getControlBuilder()
                 .addRecoveriesBuilder()
@@ -60,7 +63,15 @@ class ControlHistoryTest {
                 .setKeptVersion(version)
                 .setKeptUntilMs(keptMillis);
 
-        assertEquals(losses, ControlHistory.losses(last, next.build()).count());
+        assertEquals(
+                losses,
+                ControlHistory.losses(
+                                last.toBuilder().setWithoutQuorum(duringOutage).build(), next.build())
+                        .count());
+    }
+
+    private void check(BeginBackupResponse node) {
+        ControlHistory.checkFollows(last, node, () -> Set.of(EPOCH, EARLIER_EPOCH));
     }
 
     private static Manifest last() {
@@ -73,10 +84,10 @@ class ControlHistoryTest {
         return manifest.build();
     }
 
-    private static BeginBackupResponse.Builder node(long epoch, long createdMillis) {
+    private static BeginBackupResponse.Builder node(long epoch) {
         BeginBackupResponse.Builder node = BeginBackupResponse.newBuilder();
         node.getControlBuilder().setVersion(10);
-        node.addNamespacesBuilder().setEpoch(epoch).setCreatedMs(createdMillis);
+        node.addNamespacesBuilder().setEpoch(epoch);
         return node;
     }
 }
