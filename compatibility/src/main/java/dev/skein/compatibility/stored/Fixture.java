@@ -79,6 +79,11 @@ record Fixture(Path directory) {
         return directory.resolve("delta-backup");
     }
 
+    /** The cluster of {@link FixtureRecovery}, from commit 17151afb on. */
+    Fixture recovered() {
+        return new Fixture(directory.resolve("recovered"));
+    }
+
     Path rootKey() {
         return directory.resolve("root.key");
     }

@@ -47,11 +47,18 @@ final class FixtureCluster implements AutoCloseable {
 
     /** Returns when every shard has a leader. The ports are part of the cluster id, so concurrent builds take turns. */
     static FixtureCluster start(Fixture fixture) throws IOException {
+        return start(fixture, Fixture.NODES);
+    }
+
+    /** Waits for leaders only if the nodes are a majority. */
+    static FixtureCluster start(Fixture fixture, List<String> ids) throws IOException {
         FixtureCluster cluster = new FixtureCluster(fixture);
         try {
             cluster.portsLock.lock();
-            cluster.startNodes();
-            cluster.awaitLeaders();
+            cluster.startNodes(ids);
+            if (ids.size() > Fixture.NODES.size() / 2) {
+                cluster.awaitLeaders();
+            }
             return cluster;
         } catch (IOException | RuntimeException | AssertionError failure) {
             cluster.close();
@@ -123,10 +130,10 @@ final class FixtureCluster implements AutoCloseable {
     }
 
     /** Founding nodes wait for each other, so each starts on its own thread. */
-    private void startNodes() throws IOException {
+    private void startNodes(List<String> ids) throws IOException {
         String template = Files.readString(fixture.configuration())
                 .replace("$FIXTURE", fixture.directory().toString());
-        List<CompletableFuture<SkeinServer>> starting = Fixture.NODES.stream()
+        List<CompletableFuture<SkeinServer>> starting = ids.stream()
                 .map(id -> SkeinConfig.parse(template.replace("$NODE", id), "node.yaml"))
                 .map(config ->
                         CompletableFuture.supplyAsync(() -> startServer(config, clock), FixtureCluster::onNewThread))

@@ -98,6 +98,7 @@ public final class FixtureWriter {
         try (FixtureCluster cluster = FixtureCluster.start(copy)) {
             cluster.nodes().forEach(node -> eventually(() -> requireState(node, keys, state)));
         }
+        FixtureRecovery.write(copy);
         copy.pack(Path.of(args[1]));
         System.exit(0);
     }

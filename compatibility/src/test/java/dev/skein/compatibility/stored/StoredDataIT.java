@@ -71,7 +71,7 @@ class StoredDataIT {
     }
 
     static Stream<Path> releases() {
-        return Stream.of("format-1.zip", "format-6-c790b26f.zip", "format-7-2b80de5f.zip")
+        return Stream.of("format-1.zip", "format-6-c790b26f.zip", "format-7-2b80de5f.zip", "format-8-17151afb.zip")
                 .map(name -> Path.of("fixtures", name));
     }
 
@@ -113,6 +113,31 @@ class StoredDataIT {
             if (Files.isDirectory(fixture.deltaBackup())) {
                 checkRestores(fixture, cluster);
             }
+        }
+        if (Files.isDirectory(fixture.recovered().directory())) {
+            checkRecovery(fixture.recovered());
+        }
+    }
+
+    /** The survivor of a forced recovery serves its history, and restores those from before and after the loss. */
+    private static void checkRecovery(Fixture fixture) throws IOException {
+        try (FixtureCluster cluster = FixtureCluster.start(fixture, FixtureRecovery.SURVIVOR);
+                SkeinClient client = cluster.connect()) {
+            cluster.awaitLeaders();
+            cluster.awaitFeatureLevel();
+            assertEquals(FixtureRecovery.AFTER, FixtureRecovery.texts(client, FixtureRecovery.NAMESPACE));
+
+            Instant beforeLoss =
+                    BackupVerifier.verify(fixture.backup()).increments().getFirst().time();
+            RestoreOptions options = RestoreOptions.defaults();
+            client.backups().restore(fixture.backup(), options.withNewName("after")).join();
+            client.backups()
+                    .restore(fixture.backup(), options.withNewName("before").withUntil(beforeLoss).withUndoRemovals(true))
+                    .join();
+            eventually(() -> {
+                assertEquals(FixtureRecovery.AFTER, FixtureRecovery.texts(client, "after"));
+                assertEquals(FixtureRecovery.BEFORE, FixtureRecovery.texts(client, "before"));
+            });
         }
     }
 
