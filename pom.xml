@@ -475,7 +475,6 @@
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <lint.skip>true</lint.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <japicmp.skip>true</japicmp.skip>
       </properties>
     </profile>
     <profile>

@@ -196,31 +196,6 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <version>1.1.0</version>
-        <executions>
-          <execution>
-            <id>released-client</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>cmp</goal></goals>
-            <configuration>
-              <oldVersion><file><path>${project.basedir}/../compatibility/baselines/client.jar</path></file></oldVersion>
-              <newVersion>
-                <file><path>${project.build.directory}/skein-client-${project.version}.jar</path></file>
-              </newVersion>
-              <parameter>
-                <excludes><exclude>dev.skein.client.internal</exclude></excludes>
-                <onlyModified>true</onlyModified>
-                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-              </parameter>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

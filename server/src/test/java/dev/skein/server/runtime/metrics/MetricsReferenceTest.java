@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Generates {@code docs/reference/metrics.md} from the help texts that {@code /metrics} serves. {@code ReleasedApiIT}
- * compares the page's names and labels with those of a running cluster.
+ * Generates {@code docs/reference/metrics.md} from the help texts that {@code /metrics} serves. {@code
+ * ExportedMetricsIT} compares the page's names and labels with those of a running cluster.
  */
 class MetricsReferenceTest {
 

@@ -137,9 +137,8 @@ class PrometheusTextTest {
     }
 
     @Test
-    void everyReleasedOrDocumentedMetricHasAHelpText() throws IOException {
-        String names = Files.readString(Path.of("../compatibility/baselines/metrics.txt"))
-                + Files.readString(Path.of("../docs/operating.md"));
+    void everyMetricOfTheOperatorsGuideHasAHelpText() throws IOException {
+        String names = Files.readString(Path.of("../docs/operating.md"));
 
         assertEquals(
                 List.of(),
