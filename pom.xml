@@ -6,7 +6,7 @@
 
   <groupId>dev.skein</groupId>
   <artifactId>skein-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Skein</name>
   <description>Multi-region replicated messaging: one order per channel, everywhere, through the loss of a region.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.skein</groupId>
     <artifactId>skein-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>skein-client</artifactId>
   <name>Skein :: client-java</name>

@@ -1,7 +1,7 @@
 # An image with the `skein` command. The build context is an installation: an unpacked archive, or in a checkout
 #
 #   mvn -DskipTests package
-#   docker build -f deploy/Dockerfile -t skein:0.2.0 dist/target/skein
+#   docker build -f deploy/Dockerfile -t skein:0.3.0 dist/target/skein
 #
 # By default it runs a node with the configuration /etc/skein/node.yaml. The root file system can be read-only, but
 # /tmp must be writable and allow execution: RocksDB and Netty unpack their native libraries there.

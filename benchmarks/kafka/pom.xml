@@ -7,7 +7,7 @@
        scripts/bench copies them to benchmarks/target/kafka when it needs them. -->
   <groupId>dev.skein</groupId>
   <artifactId>skein-benchmarks-kafka</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Skein :: benchmarks :: Kafka brokers</name>
 

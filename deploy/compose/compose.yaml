@@ -16,7 +16,7 @@
 name: skein
 
 x-container: &container
-  image: skein:0.2.0
+  image: skein:0.3.0
   pull_policy: never
   read_only: true
   tmpfs: ["/tmp:exec,mode=1777"]

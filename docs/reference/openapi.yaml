@@ -9,7 +9,7 @@ info:
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
-  version: 0.2.0
+  version: 0.3.0
 servers:
 - url: '{scheme}://{gateway}'
   variables:

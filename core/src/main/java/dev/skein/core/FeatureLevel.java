@@ -33,8 +33,11 @@ public final class FeatureLevel {
     /** Shared pages, and the rules that keep one user's changes from harming others. */
     public static final int CROWDS = IDENTITY;
 
+    /** Access rules that belong to the cluster, and bounded state in every namespace with changes. */
+    public static final int SAFE_DEFAULTS = 9;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = IDENTITY;
+    public static final int SUPPORTED = SAFE_DEFAULTS;
 
     private FeatureLevel() {}
 
