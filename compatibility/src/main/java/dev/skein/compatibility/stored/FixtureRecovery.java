@@ -48,7 +48,9 @@ final class FixtureRecovery {
         try (FixtureCluster cluster = FixtureCluster.start(fixture, SURVIVOR);
                 SkeinClient client = cluster.connect()) {
             RecoveryRequest request = RecoveryRequest.ofNodes(LOST.toArray(String[]::new));
-            eventually(Duration.ofMinutes(2), () -> client.recovery().recover(request).join());
+            eventually(
+                    Duration.ofMinutes(2),
+                    () -> client.recovery().recover(request).join());
             cluster.awaitLeaders();
             publish(client, "new");
             backUp(client, fixture);

@@ -127,12 +127,18 @@ class StoredDataIT {
             cluster.awaitFeatureLevel();
             assertEquals(FixtureRecovery.AFTER, FixtureRecovery.texts(client, FixtureRecovery.NAMESPACE));
 
-            Instant beforeLoss =
-                    BackupVerifier.verify(fixture.backup()).increments().getFirst().time();
+            Instant beforeLoss = BackupVerifier.verify(fixture.backup())
+                    .increments()
+                    .getFirst()
+                    .time();
             RestoreOptions options = RestoreOptions.defaults();
-            client.backups().restore(fixture.backup(), options.withNewName("after")).join();
             client.backups()
-                    .restore(fixture.backup(), options.withNewName("before").withUntil(beforeLoss).withUndoRemovals(true))
+                    .restore(fixture.backup(), options.withNewName("after"))
+                    .join();
+            client.backups()
+                    .restore(
+                            fixture.backup(),
+                            options.withNewName("before").withUntil(beforeLoss).withUndoRemovals(true))
                     .join();
             eventually(() -> {
                 assertEquals(FixtureRecovery.AFTER, FixtureRecovery.texts(client, "after"));
