@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.CsvFileSource;
  * A replica replays its log after each start, and replicas of two releases apply the same log during an upgrade. So the
  * logs of released feature levels must yield for ever what release 2b80de5f yields.
  *
- * <p>The logs come from {@link RandomEntries}. This test computed the expected values on the classes of 2b80de5f. Never
- * update them.
+ * <p>The logs come from {@link RandomEntries}. This test computed the expected values on the classes of 2b80de5f, and
+ * those of level 8 on 17151afb. Never update them.
  */
 final class ShardReplayTest {
     private static final List<String> CHANNELS = List.of("default:c0", "default:c1", "default:c2", "default:dead");
