@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 public record ReleasedBuild(Path root) {
 
     /** The release that upgrades start from by default. */
-    public static final String FIRST = "9a387c4";
+    public static final String LATEST = "17151afb";
 
     /** Every release, oldest first, as help texts list them. */
-    public static final String ALL = FIRST + ", c790b26f, 2b80de5f";
+    public static final String ALL = "9a387c4, c790b26f, 2b80de5f, " + LATEST;
 
     private static final long PROGRESS_SECONDS = 15;
     private static final String MODULE = "system-tests";

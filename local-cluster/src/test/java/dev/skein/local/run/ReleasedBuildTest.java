@@ -16,7 +16,7 @@ class ReleasedBuildTest {
     @Test
     void withoutHistoryTheErrorNamesBothWaysOut() {
         String text = assertThrows(
-                        IOException.class, () -> ReleasedBuild.fromHistory(directory, ReleasedBuild.FIRST, line -> {}))
+                        IOException.class, () -> ReleasedBuild.fromHistory(directory, ReleasedBuild.LATEST, line -> {}))
                 .getMessage();
 
         assertTrue(text.contains("git fetch --unshallow") && text.contains("--released-build"), text);

@@ -135,7 +135,7 @@ public final class FaultsMain implements Callable<Integer> {
             names = "--release",
             paramLabel = "COMMIT",
             description = "The release that upgrade starts from: " + ReleasedBuild.ALL
-                    + "; by default the first. It is built once from the git history, in .skein/releases.")
+                    + "; by default the last. It is built once from the git history, in .skein/releases.")
     private @Nullable String release;
 
     @Mixin
@@ -342,7 +342,7 @@ public final class FaultsMain implements Callable<Integer> {
         return Optional.of(
                 releasedBuild == null
                         ? ReleasedBuild.fromHistory(
-                                repository, release == null ? ReleasedBuild.FIRST : release, Progress.timed())
+                                repository, release == null ? ReleasedBuild.LATEST : release, Progress.timed())
                         : ReleasedBuild.at(releasedBuild));
     }
 }
