@@ -21,7 +21,8 @@ cluster:
   seeds: []
   # Created when the cluster is founded. Afterwards, change them with `skein namespaces`.
   namespaces:
-    - {name: default, shards: 24, retention: {age: 30d}}
+    # Messages stay for ever unless you add a limit, such as retention: {age: 30d}.
+    - {name: default, shards: 24}
 
 image:
   # Build it from deploy/Dockerfile, and push it to your registry.
