@@ -132,5 +132,9 @@ public enum Reason {
     /** The room exists or is missing, or the named user is banned or no participant. */
     ROOM_CONFLICT,
     /** The room has as many participants as allowed, or the user as many rooms. */
-    ROOM_LIMIT
+    ROOM_LIMIT,
+    /** The revocation is stored, but the nodes in the metadata {@code nodes} have not confirmed it. */
+    REVOCATION_PENDING,
+    /** The clocks of the nodes disagree, so a ban could miss the user's newest tokens; nothing took effect. */
+    CLOCK_IN_DOUBT
 }

@@ -7,6 +7,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.RoutingGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
+import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.router.RouterNode;
 import dev.skein.router.routes.RouteWatches;
@@ -127,7 +128,9 @@ public final class SkeinServer implements AutoCloseable {
         return new SkeinServer(config, TimeSource.system(), listen);
     }
 
-    private SkeinServer(SkeinConfig file, TimeSource time, UnaryOperator<String> listen) {
+    private SkeinServer(SkeinConfig file, TimeSource machine, UnaryOperator<String> listen) {
+        // Every part gets the checked clock. Only the ClockWatch sees the machine's.
+        ClusterClock time = file.node().isGateway() ? ClusterClock.ofGateway(machine) : new ClusterClock(machine);
         this.self = file.node().self();
         StartPhases phases = new StartPhases();
         boolean started = false;
@@ -212,7 +215,7 @@ public final class SkeinServer implements AutoCloseable {
             house.every(Vitals.SAMPLE_MILLIS, vitals::sample);
             house.every(SAMPLE_MILLIS, load::sample);
             house.every(Shedder.TURN_MILLIS, shedder);
-            house.every(CLOCK_CHECK_MILLIS, new ClockWatch(time, metrics));
+            house.every(CLOCK_CHECK_MILLIS, new ClockWatch(machine, metrics));
             house.every(
                     DISK_CHECK_MILLIS, () -> draining.stalled(replication.disk().isStalled()));
             house.every(DISK_CHECK_MILLIS, draining::checkJoined);

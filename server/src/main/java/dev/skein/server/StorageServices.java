@@ -1,18 +1,22 @@
 package dev.skein.server;
 
 import dev.skein.replication.control.Topology;
+import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.server.access.KeyMint;
 import dev.skein.server.admin.AdminService;
 import dev.skein.server.admin.BalancerService;
+import dev.skein.server.admin.ControlSpread;
 import dev.skein.server.admin.Departures;
 import dev.skein.server.admin.ErasureService;
 import dev.skein.server.admin.LeadershipTransfer;
 import dev.skein.server.admin.NamespaceSize;
+import dev.skein.server.admin.ProgressService;
 import dev.skein.server.admin.RecoveryService;
 import dev.skein.server.admin.RemoteDrain;
 import dev.skein.server.admin.ReplicaGrowth;
 import dev.skein.server.admin.RevocationHold;
+import dev.skein.server.admin.Revoker;
 import dev.skein.server.admin.TopologyService;
 import dev.skein.server.admin.backup.BackupServices;
 import dev.skein.server.admin.groups.GroupsService;
@@ -49,6 +53,7 @@ final class StorageServices implements RoleServices {
     private final NodeContext context;
     private final ReplicationNode node;
     private final ControlFeed feed;
+    private final Revoker revoker;
     private final RemoteDrain drain;
     private final SurveyService survey;
     private final ErasureService erasure;
@@ -65,6 +70,11 @@ final class StorageServices implements RoleServices {
                 .every(
                         RevocationHold.CHECK_MILLIS,
                         new RevocationHold(node, shared.control(), feed::hasUnlimitedTokens));
+        ClusterClock clock = ClusterClock.of(context.time());
+        ProgressService progress = new ProgressService(node, clock, feed::gateways);
+        ControlSpread spread =
+                new ControlSpread(shared.peers(), progress, shared.router(), shared.house()::schedule, clock);
+        revoker = new Revoker(node, shared.control(), spread, clock);
         survey = StandardParts.survey(context, shared.messaging().publisherCounts());
         drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());
         ServerServiceDefinition admin = adminService();
@@ -84,7 +94,8 @@ final class StorageServices implements RoleServices {
         groups = new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time());
         clientServices.add(groups.bindService());
         clientServices.add(new RecoveryService(node).bindService());
-        erasure = new ErasureService(node, shared.peers(), shared.messaging(), shared.control(), shared.audit());
+        erasure =
+                new ErasureService(node, shared.peers(), shared.messaging(), shared.control(), revoker, shared.audit());
         clientServices.add(erasure.bindService());
         clientServices.add(shared.audit().clientService().bindService());
         clientServices.add(backup.forClients().bindService());
@@ -95,6 +106,7 @@ final class StorageServices implements RoleServices {
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
         forPeers.add(shared.audit().peerService().bindService());
         forPeers.add(survey.bindService());
+        forPeers.add(progress.bindService());
         forPeers.add(shared.groups().peerService().bindService());
         forPeers.add(backup.forPeers().bindService());
         forPeers.add(
@@ -124,7 +136,7 @@ final class StorageServices implements RoleServices {
 
     @Override
     public UserAdmin userAdmin() {
-        return UserAdmin.local(shared.control(), shared.audit(), erasure.users()::step);
+        return UserAdmin.local(revoker, shared.audit(), erasure.users()::step);
     }
 
     @Override
@@ -165,6 +177,7 @@ final class StorageServices implements RoleServices {
                 new LeadershipTransfer(node, shared.peers()),
                 drain,
                 new KeyMint(new SecureRandom(), context.time()),
+                revoker,
                 shared.house().dumps(),
                 new NamespaceSize(shared.peers(), shared.house().dumps()),
                 new ResidencyGuard(new LetterSurvey(node, shared.peers()))::check);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterators;
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
@@ -20,11 +22,13 @@ import dev.skein.proto.backup.v1.ExportKeysRequest;
 import dev.skein.proto.backup.v1.ImportKeysRequest;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.RoutingGrpc;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ControlFrame;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.WatchControlRequest;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.testing.TestNodes;
+import dev.skein.wire.Errors;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -37,17 +41,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A table that exceeds a gRPC message, on three storage nodes and a gateway that accepts tokens of any lifetime. */
+/** Revocations on three storage nodes and a gateway. The first table exceeds a gRPC message. */
 class RevocationIT {
 
     private static final Tokens ISSUER = new Tokens();
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final long HOUR = 3_600_000;
     private static final int BATCH = 4_096;
     private static final int IMPORTED = 10 * BATCH;
 
@@ -74,6 +82,7 @@ class RevocationIT {
         eventually(
                 "the namespace exists",
                 () -> admin.status(StatusRequest.getDefaultInstance()).getNamespacesCount() == 1);
+        awaitFeatureLevel(admin);
         servers.remove(2).closeAtOnce();
         importTokenIds(us);
         servers.add(SkeinServer.start(nodes.config("ap")));
@@ -92,11 +101,11 @@ class RevocationIT {
         admin.revokeTokens(RevokeTokensRequest.newBuilder()
                 .setRevocation(TokenRevocation.newBuilder().setTokenId("logout"))
                 .build());
-        eventually("the gateway refuses the token", () -> isRefused(gateway, token("logout")));
+        assertRefused(gateway, token("logout"));
 
         // Without ap, a commit proves that us has stored all earlier entries.
         servers.remove(2).closeAtOnce();
-        admin.revokeKey(RevokeKeyRequest.newBuilder().setId("none").build());
+        assertEquals("ap-a", pendingAt(() -> revokeKey(admin, "none")));
         stop();
         SkeinServer alone = SkeinServer.start(nodes.config("us"));
         servers.add(alone);
@@ -104,6 +113,103 @@ class RevocationIT {
         assertRefused(alone, token(id(0)));
         assertRefused(alone, key);
         assertFalse(isRefused(alone, token("valid")));
+    }
+
+    @Test
+    void aRevocationHoldsWhateverOneClockSaysAndNamesTheNodesThatHaveNotConfirmedIt() throws IOException {
+        TestNodes nodes =
+                new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap").withNodeOptions(access(""));
+        AtomicLong behindMillis = new AtomicLong();
+        TimeSource wrong = behindBy(behindMillis);
+        servers.addAll(nodes.start(region -> region.equals("us") ? wrong : TimeSource.system())
+                .servers());
+        SkeinServer us = servers.get(0);
+        var admin = AdminGrpc.newBlockingStub(as(us, "apikey " + ROOT));
+        awaitFeatureLevel(admin);
+        servers.add(SkeinServer.start(TestNodes.gateway("gw", "us", us.peerAddress(), access("")), wrong));
+        eventually(() -> assertEquals(
+                List.of(2, 2, 2, 3),
+                servers.stream().map(RevocationIT::clockPeers).toList()));
+        String token = token("banned");
+        String expired = "Bearer " + ISSUER.token("hs", expiredClaims());
+
+        behindMillis.set(HOUR);
+
+        for (SkeinServer node : servers) {
+            resolve(node, token);
+            var refused = assertThrows(StatusRuntimeException.class, () -> resolve(node, expired));
+            assertEquals(
+                    Reason.REASON_CREDENTIAL_EXPIRED,
+                    Errors.fromThrowable(refused).getReason());
+        }
+        String subject = Tokens.claims(0).get("sub").replace("\"", "");
+        admin.revokeTokens(RevokeTokensRequest.newBuilder()
+                .setRevocation(TokenRevocation.newBuilder().setSubject(subject))
+                .build());
+        servers.forEach(node -> assertRefused(node, token));
+
+        String key = createKey(admin).getKey().getId();
+        servers.remove(2).closeAtOnce();
+        ManagedChannel silentGateway = peerChannel(us);
+        try {
+            watchControl(silentGateway, admin, "silent").next();
+            assertEquals("ap-a,silent", pendingAt(() -> revokeKey(admin, key)));
+        } finally {
+            silentGateway.shutdownNow();
+        }
+        servers.add(SkeinServer.start(nodes.config("ap")));
+        eventually(() -> assertTrue(revokeKey(admin, key)));
+        assertFalse(revokeKey(admin, "aaaaaaaaaaaaaaaa"));
+        assertFalse(revokeKey(admin, "aaaaaaaaaaaaaaaa"));
+    }
+
+    private static TimeSource behindBy(AtomicLong millis) {
+        return new TimeSource() {
+            @Override
+            public long wallMillis() {
+                return System.currentTimeMillis() - millis.get();
+            }
+
+            @Override
+            public long nanoTime() {
+                return System.nanoTime();
+            }
+        };
+    }
+
+    /** They are valid by a clock that is an hour behind. */
+    private static Map<String, String> expiredClaims() {
+        long now = System.currentTimeMillis();
+        Map<String, String> claims = Tokens.claims(now - 2 * HOUR);
+        claims.put("exp", Long.toString((now - HOUR / 2) / 1_000));
+        return claims;
+    }
+
+    private static void awaitFeatureLevel(AdminGrpc.AdminBlockingStub admin) {
+        eventually(() -> assertEquals(
+                FeatureLevel.SUPPORTED,
+                admin.status(StatusRequest.getDefaultInstance()).getFeatureLevel()));
+    }
+
+    private static Object clockPeers(SkeinServer node) {
+        return node.metrics().getGauges().get("clock.peers").getValue();
+    }
+
+    private static boolean revokeKey(AdminGrpc.AdminBlockingStub admin, String id) {
+        return admin.revokeKey(RevokeKeyRequest.newBuilder().setId(id).build()).getExisted();
+    }
+
+    /** The nodes that a failing revocation names. */
+    private static String pendingAt(Executable revocation) {
+        var error = Errors.fromThrowable(assertThrows(StatusRuntimeException.class, revocation));
+        assertEquals(Reason.REASON_REVOCATION_PENDING, error.getReason());
+        return error.getMetadataOrThrow("nodes");
+    }
+
+    private static CreateKeyResponse createKey(AdminGrpc.AdminBlockingStub admin) {
+        CreateKeyRequest.Builder wanted = CreateKeyRequest.newBuilder();
+        wanted.getKeyBuilder().addCapabilitiesBuilder().setChannels("*").addPermissions(Permission.PERMISSION_PUBLISH);
+        return admin.createKey(wanted.build());
     }
 
     private void importTokenIds(SkeinServer node) {
@@ -128,9 +234,7 @@ class RevocationIT {
     }
 
     private String revokeAndRestoreAKey(SkeinServer node, AdminGrpc.AdminBlockingStub admin) {
-        CreateKeyRequest.Builder wanted = CreateKeyRequest.newBuilder();
-        wanted.getKeyBuilder().addCapabilitiesBuilder().setChannels("*").addPermissions(Permission.PERMISSION_PUBLISH);
-        CreateKeyResponse created = admin.createKey(wanted.build());
+        CreateKeyResponse created = createKey(admin);
         var saved = backup(node)
                 .exportKeys(ExportKeysRequest.newBuilder().setPaged(true).build())
                 .getKeys();
@@ -148,18 +252,9 @@ class RevocationIT {
     }
 
     private static long heldUntilMs(SkeinServer node, AdminGrpc.AdminBlockingStub admin) {
-        ManagedChannel peer = NettyChannelBuilder.forTarget("dns:///" + node.peerAddress())
-                .usePlaintext()
-                .build();
+        ManagedChannel peer = peerChannel(node);
         try {
-            var frames = GatewaysGrpc.newBlockingStub(peer)
-                    .watchControl(WatchControlRequest.newBuilder()
-                            .setClusterId(admin.status(StatusRequest.getDefaultInstance())
-                                    .getClusterId())
-                            .setRegion("us")
-                            .setAccessControl(true)
-                            .build());
-            return Iterators.find(frames, ControlFrame::hasUpdate)
+            return Iterators.find(watchControl(peer, admin, ""), ControlFrame::hasUpdate)
                     .getUpdate()
                     .getState()
                     .getRevocations()
@@ -167,6 +262,23 @@ class RevocationIT {
         } finally {
             peer.shutdownNow();
         }
+    }
+
+    private static ManagedChannel peerChannel(SkeinServer node) {
+        return NettyChannelBuilder.forTarget("dns:///" + node.peerAddress())
+                .usePlaintext()
+                .build();
+    }
+
+    private static Iterator<ControlFrame> watchControl(Channel peer, AdminGrpc.AdminBlockingStub admin, String name) {
+        return GatewaysGrpc.newBlockingStub(peer)
+                .watchControl(WatchControlRequest.newBuilder()
+                        .setClusterId(
+                                admin.status(StatusRequest.getDefaultInstance()).getClusterId())
+                        .setNode(name)
+                        .setRegion("us")
+                        .setAccessControl(true)
+                        .build());
     }
 
     private SkeinServer startGateway(SkeinServer seed) throws IOException {

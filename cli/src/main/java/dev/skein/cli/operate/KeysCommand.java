@@ -135,7 +135,7 @@ public final class KeysCommand implements Runnable {
         }
     }
 
-    @Command(name = "revoke", description = "Revokes a key and closes its sessions on all nodes.")
+    @Command(name = "revoke", description = "Revokes a key and closes its sessions. Fails unless all nodes confirm it.")
     void revoke(
             @Mixin ClusterOptions cluster,
             @Parameters(paramLabel = "ID", description = "The part of the key before the dot.") String id) {
@@ -149,7 +149,9 @@ public final class KeysCommand implements Runnable {
         }
     }
 
-    @Command(name = "revoke-tokens", description = "Revokes signed tokens and closes their sessions.")
+    @Command(
+            name = "revoke-tokens",
+            description = "Revokes signed tokens and closes their sessions. Fails unless all nodes confirm it.")
     void revokeTokens(
             @Mixin ClusterOptions cluster,
             @Option(

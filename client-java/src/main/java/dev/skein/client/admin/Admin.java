@@ -96,9 +96,10 @@ public interface Admin {
     CompletableFuture<List<AccessKey>> keys();
 
     /**
-     * Ends an API key for good, and all sessions that came with it.
+     * Ends an API key for good, and all sessions that came with it. Like every revocation, it completes once all nodes
+     * enforce it. If some do not confirm that, it stays stored and fails with {@code REVOCATION_PENDING}.
      *
-     * @return whether the answering node knew it
+     * @return whether the cluster had the key, now or before an earlier revocation
      */
     CompletableFuture<Boolean> revokeKey(String id);
 

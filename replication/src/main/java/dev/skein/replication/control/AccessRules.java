@@ -57,14 +57,15 @@ public final class AccessRules {
         next.addKeys(wanted);
     }
 
-    /** A key that isn't there is revoked already. */
-    static void revokeKey(ControlState.Builder next, String id) {
+    /** Returns whether the key was there. One that isn't is revoked already. */
+    static boolean revokeKey(ControlState.Builder next, String id) {
         for (int i = 0; i < next.getKeysCount(); i++) {
             if (next.getKeys(i).getKey().getId().equals(id)) {
                 next.removeKeys(i);
-                return;
+                return true;
             }
         }
+        return false;
     }
 
     static boolean isKeyId(String id) {

@@ -58,10 +58,13 @@ public final class RevocationRules {
 
     static void revokeKey(ControlState.Builder next, ControlCommand command) {
         String id = command.getRevokeKey();
-        AccessRules.revokeKey(next, id);
+        boolean dated = AccessRules.revokeKey(next, id) && FeatureGate.level(next) >= FeatureLevel.SAFE_DEFAULTS;
         if (FeatureGate.level(next) >= FeatureLevel.COMBINED && AccessRules.isKeyId(id)) {
             RevocationEdit edit = edit(next, command);
-            edit.add(TokenRevocation.newBuilder().setKeyId(id).build());
+            edit.add(TokenRevocation.newBuilder()
+                    .setKeyId(id)
+                    .setBeforeMs(dated ? command.getTimeMs() : 0)
+                    .build());
             store(next, edit);
         }
     }

@@ -6,9 +6,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The node's wall clock, checked against the wall clocks of the other nodes. Log time and message expiry use it.
+ * The node's wall clock, checked against the wall clocks of the other nodes. Every decision about time uses it: log
+ * time, the expiry of messages and credentials, and the time of a ban.
  *
  * <p>A step of the wall clock against the monotonic clock is either an error or a correction (NTP, or a machine that
  * resumes from suspension). One node cannot tell them apart, so the other nodes decide. Until they confirm the step,
@@ -23,7 +26,8 @@ import java.util.concurrent.TimeUnit;
  * <p>A clock that was wrong from the start shows no step. Until one other node has agreed with it, it is limited to the
  * range of the other clocks. The log is never consulted: an entry does not show how long ago it was written.
  *
- * <p>Thread-safe. Holds one reading per node, and drops it after 30 seconds.
+ * <p>Thread-safe. Holds one reading per node, and drops it after 30 seconds. Event loops read it for every message, so
+ * it takes no lock while the wall clock is steady.
  */
 public final class ClusterClock implements TimeSource {
 
@@ -37,7 +41,11 @@ public final class ClusterClock implements TimeSource {
     static final long CONFIRMATION_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
     static final long MAJORITY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+    /** How long the wall clock is accepted without the lock, if it does not step. */
+    private static final long STEADY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final TimeSource machine;
+    private final int nodesToAdvance;
     private final Map<NodeId, Reading> readings = new HashMap<>();
 
     // The accepted time at one instant of the monotonic clock.
@@ -51,18 +59,71 @@ public final class ClusterClock implements TimeSource {
     // Whether another node has agreed with the accepted time.
     private boolean confirmed;
 
+    // The anchor, while the accepted time is the wall clock and no reading limits it.
+    private volatile @Nullable Anchor steady;
+
     /** A clock that starts at the machine's wall clock. */
     public ClusterClock(TimeSource machine) {
+        this(machine, 2);
+    }
+
+    private ClusterClock(TimeSource machine, int nodesToAdvance) {
         this.machine = machine;
+        this.nodesToAdvance = nodesToAdvance;
         this.anchorNanos = machine.nanoTime();
         this.anchorMillis = machine.wallMillis();
     }
 
+    /** The clock of a gateway-only node. It stamps no log, so one other node is enough to move it forwards. */
+    public static ClusterClock ofGateway(TimeSource machine) {
+        return new ClusterClock(machine, 1);
+    }
+
+    /** The given clock if it is checked already, so that the parts of a node share one. */
+    public static ClusterClock of(TimeSource time) {
+        return time instanceof ClusterClock checked ? checked : new ClusterClock(time);
+    }
+
     @Override
-    public synchronized long wallMillis() {
+    public long wallMillis() {
+        Anchor anchor = steady;
+        if (anchor != null) {
+            long elapsed = machine.nanoTime() - anchor.nanos();
+            long wall = machine.wallMillis();
+            if (elapsed < STEADY_NANOS && Math.abs(wall - anchor.millis() - millis(elapsed)) <= STEP_MILLIS) {
+                return wall;
+            }
+        }
+        return checkedMillis();
+    }
+
+    /**
+     * Whether the true time may be later than this clock says: a majority of the known wall clocks is ahead of it, or
+     * one is and no two clocks agree with it. A ban at such a time would miss the newest tokens.
+     */
+    public synchronized boolean mayBeBehind() {
+        long now = checkedMillis();
+        long nanos = machine.nanoTime();
+        dropOldReadings(nanos);
+        long ahead = LongStream.concat(
+                        LongStream.of(machine.wallMillis()),
+                        readings.values().stream().mapToLong(reading -> reading.atLeast(nanos)))
+                .filter(millis -> millis > now + AGREEMENT_MILLIS)
+                .count();
+        boolean alone = !confirmed
+                && readings.values().stream()
+                                .filter(each -> each.agreesWith(now, nanos))
+                                .count()
+                        < 2;
+        return awaitsConfirmation() || 2 * ahead > readings.size() + 1 || (alone && ahead > 0);
+    }
+
+    private synchronized long checkedMillis() {
         long nanos = machine.nanoTime();
         long accepted = follow(machine.wallMillis(), nanos);
-        return confirmed ? accepted : withinOtherClocks(accepted, nanos);
+        long checked = confirmed ? accepted : withinOtherClocks(accepted, nanos);
+        steady = stepMillis == 0 && (confirmed || readings.isEmpty()) ? new Anchor(accepted, nanos) : null;
+        return checked;
     }
 
     @Override
@@ -80,6 +141,7 @@ public final class ClusterClock implements TimeSource {
         // A step that happened before this response must be dated before it.
         long nanos = machine.nanoTime();
         follow(machine.wallMillis(), nanos);
+        steady = null;
         readings.merge(
                 node,
                 new Reading(wallMillis, requestNanos, nanos),
@@ -160,7 +222,7 @@ public final class ClusterClock implements TimeSource {
             earliest = Math.min(earliest, reading.atLeast(nanos));
             latest = Math.max(latest, reading.atLeast(nanos));
         }
-        return Math.min(latest, readings.size() > 1 ? Math.max(own, earliest) : own);
+        return Math.min(latest, readings.size() >= nodesToAdvance ? Math.max(own, earliest) : own);
     }
 
     private void dropOldReadings(long nanos) {
@@ -170,6 +232,8 @@ public final class ClusterClock implements TimeSource {
     private static long millis(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(nanos);
     }
+
+    private record Anchor(long millis, long nanos) {}
 
     /** Another node's wall clock, read at some instant between the request and the response. */
     private record Reading(long wallMillis, long requestNanos, long responseNanos) {

@@ -2,43 +2,46 @@ package dev.skein.replication.host;
 
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
-import dev.skein.proto.replication.v1.GetStatesRequest;
 import dev.skein.replication.group.ClusterClock;
-import dev.skein.replication.jraft.rpc.RaftLinks;
-import io.grpc.Channel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Reads the wall clocks of the other nodes for the {@link ClusterClock}: every five seconds, and on every tick after
- * this node's clock has stepped. The request is a state check for no groups. Runs on the host thread.
+ * Reads the wall clocks of other nodes for the {@link ClusterClock}: every five seconds, and on every tick after this
+ * node's clock has stepped. Owned by the thread that runs it.
  */
-final class ClockPoller {
+public final class ClockPoller implements Runnable {
 
-    private static final long TICK_MILLIS = 200;
+    public static final long TICK_MILLIS = 200;
+
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final RaftLinks links;
+    private final Reader reader;
     private final Supplier<List<NodeId>> otherNodes;
     private final ClusterClock clock;
     private final Map<NodeId, Long> requestNanos = new HashMap<>();
 
-    ClockPoller(RaftLinks links, Supplier<List<NodeId>> otherNodes, ClusterClock clock) {
-        this.links = links;
+    /** Asks a node for its wall clock, without blocking. */
+    public interface Reader {
+
+        /** Returns false if there is no link to the node yet. A node that does not respond reports nothing. */
+        boolean request(NodeId node, LongConsumer wallMillis);
+    }
+
+    public ClockPoller(Reader reader, Supplier<List<NodeId>> otherNodes, ClusterClock clock, MetricRegistry metrics) {
+        this.reader = reader;
         this.otherNodes = otherNodes;
         this.clock = clock;
-    }
-
-    void start(NodeThreads threads, MetricRegistry metrics) {
         metrics.registerGauge("clock.peers", clock::peers);
         metrics.registerGauge("clock.offset_millis", () -> clock.machineMillis() - clock.wallMillis());
-        threads.repeat(0, TICK_MILLIS, "could not read the clocks of the other nodes", this::tick);
     }
 
-    private void tick() {
+    @Override
+    public void run() {
         List<NodeId> nodes = otherNodes.get();
         requestNanos.keySet().retainAll(nodes);
         clock.retainOnly(nodes);
@@ -46,18 +49,15 @@ final class ClockPoller {
         for (NodeId node : nodes) {
             Long last = requestNanos.get(node);
             if (urgent || last == null || clock.nanoTime() - last >= INTERVAL_NANOS) {
-                links.channel(node).ifPresent(channel -> request(node, channel));
+                request(node);
             }
         }
     }
 
-    private void request(NodeId node, Channel channel) {
+    private void request(NodeId node) {
         long sentNanos = clock.nanoTime();
-        requestNanos.put(node, sentNanos);
-        StateCheckService.request(node, channel, GetStatesRequest.getDefaultInstance(), response -> {
-            if (response.getWallClockMs() > 0) {
-                clock.observe(node, response.getWallClockMs(), sentNanos);
-            }
-        });
+        if (reader.request(node, wallMillis -> clock.observe(node, wallMillis, sentNanos))) {
+            requestNanos.put(node, sentNanos);
+        }
     }
 }

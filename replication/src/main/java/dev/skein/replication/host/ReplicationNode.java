@@ -312,7 +312,7 @@ public final class ReplicationNode implements Replication {
                 new NodeLoadService(() -> host().flatMap(ShardHost::balancer)),
                 survivorService,
                 new NodeErasureService(this::eraser, this::quarantined),
-                new StateCheckService(() -> host().map(ShardHost::groups).orElse(Map.of())));
+                new StateCheckService(() -> host().map(ShardHost::groups).orElse(Map.of()), config.time()));
     }
 
     private List<AcknowledgedEntries> acknowledged(NodeId node) {

@@ -163,7 +163,7 @@ final class ShardHost {
         this.environment = new ShardEnvironment(
                 self,
                 config.time(),
-                new ClusterClock(config.time()),
+                ClusterClock.of(config.time()),
                 threads.linger,
                 threads.snapshots,
                 catchUpRate,
@@ -562,7 +562,12 @@ final class ShardHost {
                         config.time(),
                         config.metrics())
                 .start();
-        new ClockPoller(runtime.links(), () -> plan.others(self), environment.clock()).start(threads, config.metrics());
+        ClockPoller clocks = new ClockPoller(
+                StateCheckService.clockReader(runtime.links()),
+                () -> plan.others(self),
+                environment.clock(),
+                config.metrics());
+        threads.repeat(0, ClockPoller.TICK_MILLIS, "could not read the clocks of the other nodes", clocks);
     }
 
     /** Starts this node's part in the balancer. */

@@ -2,6 +2,7 @@ package dev.skein.replication.host;
 
 import com.google.common.util.concurrent.Futures;
 import dev.skein.core.NodeId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.GetReplicaRequest;
 import dev.skein.proto.replication.v1.GetReplicaResponse;
 import dev.skein.proto.replication.v1.GetStatesRequest;
@@ -9,7 +10,9 @@ import dev.skein.proto.replication.v1.GetStatesResponse;
 import dev.skein.proto.replication.v1.GroupStates;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.proto.replication.v1.StatePoint;
+import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.HostedShard;
+import dev.skein.replication.jraft.rpc.RaftLinks;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
@@ -34,14 +37,16 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
     private static final long TIMEOUT_MILLIS = 2_000;
 
     private final Supplier<Map<String, HostedShard>> shards;
+    private final ClusterClock clock;
 
     /**
      * The service.
      *
      * @param shards the replicas here, by group
      */
-    StateCheckService(Supplier<Map<String, HostedShard>> shards) {
+    StateCheckService(Supplier<Map<String, HostedShard>> shards, TimeSource time) {
         this.shards = shards;
+        this.clock = ClusterClock.of(time);
     }
 
     @Override
@@ -53,10 +58,7 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
                 response.addGroups(states(group, shard.statePoints()));
             }
         });
-        shards.get().values().stream()
-                .findAny()
-                .ifPresent(shard -> response.setWallClockMs(shard.clock().machineMillis()));
-        answer(response.build(), responses);
+        answer(response.setWallClockMs(clock.machineMillis()).build(), responses);
     }
 
     private static GroupStates states(String group, Map<Long, Long> points) {
@@ -89,6 +91,19 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
     private static <T> void answer(T response, StreamObserver<T> responses) {
         responses.onNext(response);
         responses.onCompleted();
+    }
+
+    /** Reads the clock of another node with a state check for no groups. */
+    static ClockPoller.Reader clockReader(RaftLinks links) {
+        return (node, wallMillis) -> {
+            Optional<? extends Channel> link = links.channel(node);
+            link.ifPresent(channel -> request(node, channel, GetStatesRequest.getDefaultInstance(), response -> {
+                if (response.getWallClockMs() > 0) {
+                    wallMillis.accept(response.getWallClockMs());
+                }
+            }));
+            return link.isPresent();
+        };
     }
 
     /** Calls this service on another node. A gRPC thread takes the response; a failure is only logged. */

@@ -146,6 +146,41 @@ class ClusterClockTest {
         assertEquals(0, offset());
     }
 
+    @Test
+    void aGatewayThatWasBehindFromTheStartFollowsOneNode() {
+        ClusterClock gateway = ClusterClock.ofGateway(time);
+        assertEquals(START, gateway.wallMillis());
+
+        gateway.observe(new NodeId("eu"), START + HOUR, time.nanoTime());
+
+        assertEquals(START + HOUR, gateway.wallMillis());
+    }
+
+    @Test
+    void mayBeBehindWhileAMajorityIsAheadButNotBecauseOfOneWrongClock() {
+        othersReport(0, 0);
+        othersReport(HOUR, 0);
+        assertFalse(clock.mayBeBehind());
+        othersReport(0, 0);
+        time.jump(-HOUR);
+        assertFalse(clock.mayBeBehind());
+
+        othersReport(HOUR, HOUR);
+
+        assertTrue(clock.mayBeBehind());
+    }
+
+    @Test
+    void mayBeBehindUntilTwoClocksAgree() {
+        assertFalse(clock.mayBeBehind());
+        reports("eu", HOUR);
+        assertTrue(clock.mayBeBehind());
+
+        reports("ap", HOUR);
+
+        assertFalse(clock.mayBeBehind());
+    }
+
     private void othersReport(long euOffset, long apOffset) {
         reports("eu", euOffset);
         reports("ap", apOffset);

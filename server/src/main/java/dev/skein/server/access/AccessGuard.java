@@ -17,6 +17,7 @@ import dev.skein.wire.Errors;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -115,6 +116,7 @@ public final class AccessGuard implements ServerInterceptor {
         }
         Usage connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION), "the port counts connections");
         Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection, !gateway);
+        caller.keepAddress(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         BufferedFrames frames = call.getAttributes().get(FRAMES);
         if (frames != null) {
             frames.calledBy(caller.share());

@@ -23,6 +23,8 @@ import dev.skein.server.runtime.loop.TimeSlices;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.Context;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -60,6 +62,7 @@ public final class Caller implements UserStreams.Stream {
     private final Supplier<String> clientId =
             Suppliers.memoize(() -> UUID.randomUUID().toString());
     private String authorization = "";
+    private String address = "";
     private Context callContext = Context.ROOT;
     private long share = SERVICE_SHARE;
 
@@ -147,6 +150,16 @@ public final class Caller implements UserStreams.Stream {
     /** Empty unless it was kept. */
     public String authorization() {
         return authorization;
+    }
+
+    /** Keeps the client's network address for the audit log. */
+    public void keepAddress(@Nullable SocketAddress remote) {
+        address = remote instanceof InetSocketAddress internet ? internet.getHostString() : "";
+    }
+
+    /** Empty if it is unknown. */
+    public String address() {
+        return address;
     }
 
     Grant grant() {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param section what to publish in place of the section that was sent
  * @param actor the holder of the credential, for the audit log; empty without access control
+ * @param address the client's, for the audit log; empty if it is unknown
  * @param writer who is charged for it
  * @param authored whether the node has set the field {@code user}, which then needs no namespace with changes
  * @param denial null if the publish is allowed
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record PublishPermit(
         SectionView section,
         String actor,
+        String address,
         Writer writer,
         boolean authored,
         @Nullable Error denial) {
@@ -50,18 +52,24 @@ public record PublishPermit(
      */
     public static PublishPermit check(@Nullable Caller caller, SectionView sent) {
         if (caller == null) {
-            return new PublishPermit(sent, "", Writer.SERVICE, false, null);
+            return new PublishPermit(sent, "", "", Writer.SERVICE, false, null);
         }
         Error inflated = caller.share() == Caller.SERVICE_SHARE ? null : tooManyFields(sent);
         PublishPermit asSent = new PublishPermit(
-                sent, caller.holder(), Writer.of(caller), false, inflated == null ? caller.mayPublish(sent) : inflated);
+                sent,
+                caller.holder(),
+                caller.address(),
+                Writer.of(caller),
+                false,
+                inflated == null ? caller.mayPublish(sent) : inflated);
         if (asSent.denial != null || !caller.rights().sendsAsItself()) {
             return asSent;
         }
         try {
             boolean authored = caller.rights().needsAuthor(sent);
             SectionView section = authored ? withAuthor(sent, caller) : sent;
-            return new PublishPermit(withOwner(section, caller), caller.holder(), asSent.writer, authored, null);
+            return new PublishPermit(
+                    withOwner(section, caller), caller.holder(), caller.address(), asSent.writer, authored, null);
         } catch (InvalidProtocolBufferException malformed) {
             return asSent.deniedBy(Errors.of(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section")));
@@ -75,6 +83,7 @@ public record PublishPermit(
                 : new PublishPermit(
                         section,
                         caller.holder(),
+                        caller.address(),
                         Writer.of(caller),
                         false,
                         caller.rights().mayContinue(Permission.PERMISSION_PUBLISH, channel));
@@ -82,16 +91,18 @@ public record PublishPermit(
 
     /** Adds the result of a further check. The first denial counts. */
     public PublishPermit deniedBy(@Nullable Error further) {
-        return denial != null || further == null ? this : new PublishPermit(section, actor, writer, authored, further);
+        return denial != null || further == null
+                ? this
+                : new PublishPermit(section, actor, address, writer, authored, further);
     }
 
     /** For the section as a publish hook has rewritten it. */
     public PublishPermit withSection(SectionView approved) {
-        return new PublishPermit(approved, actor, writer, authored, denial);
+        return new PublishPermit(approved, actor, address, writer, authored, denial);
     }
 
     public PublishPermit withWriter(Writer charged) {
-        return new PublishPermit(section, actor, charged, authored, denial);
+        return new PublishPermit(section, actor, address, charged, authored, denial);
     }
 
     /** This node decodes a user's section, and every reader its messages. */

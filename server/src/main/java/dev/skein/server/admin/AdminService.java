@@ -79,6 +79,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final NodeRemoval removal;
     private final Executor dumps;
     private final KeyMint mint;
+    private final Revoker revoker;
     private final NamespaceSize size;
     private final Function<AlterNamespaceRequest, CompletableFuture<Void>> residencyCheck;
 
@@ -96,6 +97,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             LeadershipTransfer transfer,
             RemoteDrain drain,
             KeyMint mint,
+            Revoker revoker,
             Executor dumps,
             NamespaceSize size,
             Function<AlterNamespaceRequest, CompletableFuture<Void>> residencyCheck) {
@@ -109,6 +111,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         this.drain = drain;
         this.removal = new NodeRemoval(replication, control, view, drain);
         this.mint = mint;
+        this.revoker = revoker;
         this.dumps = dumps;
     }
 
@@ -270,13 +273,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void revokeKey(RevokeKeyRequest request, StreamObserver<RevokeKeyResponse> caller) {
-        Reply.async(caller, () -> {
-            boolean existed = replication.control().getKeysList().stream()
-                    .anyMatch(stored -> stored.getKey().getId().equals(request.getId()));
-            return control.propose(ControlCommand.newBuilder().setRevokeKey(request.getId()))
-                    .thenApply(done ->
-                            RevokeKeyResponse.newBuilder().setExisted(existed).build());
-        });
+        Reply.async(
+                caller,
+                () -> revoker.revokeKey(request.getId())
+                        .thenApply(existed -> RevokeKeyResponse.newBuilder()
+                                .setExisted(existed)
+                                .build()));
     }
 
     @Override
@@ -286,7 +288,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             if (problem != null) {
                 throw new IllegalArgumentException(problem);
             }
-            return control.propose(ControlCommand.newBuilder().setRevokeTokens(request.getRevocation()))
+            return revoker.revokeTokens(request.getRevocation())
                     .thenApply(done -> RevokeTokensResponse.getDefaultInstance());
         });
     }

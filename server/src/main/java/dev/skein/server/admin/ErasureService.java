@@ -64,8 +64,13 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
             .asMap();
 
     public ErasureService(
-            Replication replication, PeerCalls peers, MessagingServices messaging, ControlPlane control, Audit audit) {
-        this.users = new UserErasure.Parts(messaging, control, audit, this::poll);
+            Replication replication,
+            PeerCalls peers,
+            MessagingServices messaging,
+            ControlPlane control,
+            Revoker revoker,
+            Audit audit) {
+        this.users = new UserErasure.Parts(messaging, control, revoker::store, audit, this::poll);
         this.replication = replication;
         this.peers = peers;
         this.letters = new LetterSurvey(replication, peers);

@@ -269,6 +269,9 @@ final class ConsolePages {
         String address =
                 context.channel().remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
         Caller caller = access.map(control -> caller(control, authorization)).orElse(null);
+        if (caller != null) {
+            caller.keepAddress(context.channel().remoteAddress());
+        }
         Operator operator = new Operator(caller, address, Objects.requireNonNullElse(authorization, ""));
         operator.require(Caller::mayOperate);
         return operator;

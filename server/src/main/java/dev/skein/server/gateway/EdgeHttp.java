@@ -364,7 +364,12 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             answerLater(
                     context,
-                    api.ask(request, target, body(request), usage),
+                    api.ask(
+                            request,
+                            target,
+                            body(request),
+                            usage,
+                            context.channel().remoteAddress()),
                     answer -> Answers.send(context, request, answer.status(), answer.text()));
         }
     }

@@ -7,6 +7,8 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 
 import dev.skein.client.Credential;
+import dev.skein.client.Reason;
+import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.admin.Capability;
 import dev.skein.client.admin.CreatedKey;
@@ -26,6 +28,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 
 /** Revokes credentials, and checks that no later step makes one valid again. */
 final class AccessSteps {
@@ -57,11 +60,12 @@ final class AccessSteps {
         try (InputStream events =
                 retry(() -> open(nodes.near(step.via()), "/events", credential).getInputStream())) {
             Admin admin = nodes.operator().admin();
-            Calls.change(() -> switch (step.kind()) {
-                case KEY -> admin.revokeKey(nextKey.key().id());
-                case TOKEN -> admin.revokeToken(user);
-                case USER -> admin.revokeSubject(user);
-            });
+            eventually(() -> awaitRunningNodes(
+                    switch (step.kind()) {
+                        case KEY -> admin.revokeKey(nextKey.key().id());
+                        case TOKEN -> admin.revokeToken(user);
+                        case USER -> admin.revokeSubject(user);
+                    }));
             eventually(
                     () -> expect(events.read(new byte[4_096]) < 0, "stream of a revoked credential", "open", "ended"));
         } catch (IOException failed) {
@@ -81,6 +85,21 @@ final class AccessSteps {
                         "status for a revoked " + credential.scheme() + " at " + node.site(),
                         status,
                         "a refusal");
+            }
+        }
+    }
+
+    /** A stopped node cannot confirm a revocation. */
+    private void awaitRunningNodes(Future<?> revocation) {
+        try {
+            await(revocation);
+        } catch (SkeinException failed) {
+            List<String> pending =
+                    List.of(failed.metadata().getOrDefault("nodes", "").split(",", -1));
+            if (failed.reason() != Reason.REVOCATION_PENDING
+                    || nodes.running().stream()
+                            .anyMatch(node -> pending.contains(node.id().toString()))) {
+                throw failed;
             }
         }
     }
@@ -107,7 +126,7 @@ final class AccessSteps {
     }
 
     private static HttpURLConnection open(Node node, String path, Credential credential) throws IOException {
-        URI uri = URI.create("http://" + node.gateway() + path + "?channel=" + Model.LETTERS);
+        URI uri = URI.create("http://" + node.gateway() + path + "?channel=" + Model.LETTER_NAMESPACE + ":idle");
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestProperty("Authorization", credential.scheme() + " " + credential.secret());
         connection.setReadTimeout((int) Calls.TIMEOUT.toMillis());

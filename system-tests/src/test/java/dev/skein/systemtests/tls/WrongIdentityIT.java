@@ -59,6 +59,7 @@ class WrongIdentityIT {
             "skein.gossip.v1.Gossip",
             "skein.node.v1.Gateways",
             "skein.node.v1.Leases",
+            "skein.node.v1.NodeProgress",
             "skein.node.v1.NodeService",
             "skein.admin.v1.Admin");
 

@@ -99,7 +99,9 @@ public final class RevocationEdit {
                     .setBeforeMs(before)
                     .setUntilMs(Long.MAX_VALUE);
         }
-        return entry.setKeyId(wanted.getKeyId()).setUntilMs(Long.MAX_VALUE);
+        return entry.setKeyId(wanted.getKeyId())
+                .setBeforeMs(wanted.getBeforeMs())
+                .setUntilMs(Long.MAX_VALUE);
     }
 
     private long after(long timeMs, long millis) {

@@ -74,6 +74,12 @@ public final class Revocations {
         return find(id, TokenRevocation::getKeyId) != null;
     }
 
+    /** Whether a revocation at feature level 9 or later has removed the API key with this id. */
+    public boolean hasRemovedKey(String id) {
+        TokenRevocation revoked = find(id, TokenRevocation::getKeyId);
+        return revoked != null && revoked.getBeforeMs() != 0;
+    }
+
     /**
      * Up to about 1 MiB of the revocations that have not expired.
      *

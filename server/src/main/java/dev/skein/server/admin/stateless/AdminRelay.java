@@ -107,16 +107,14 @@ public final class AdminRelay extends HandlerRegistry {
     }
 
     /** Relays a revocation that did not arrive as an RPC. */
-    public CompletableFuture<?> revokeTokens(TokenRevocation revocation, String authorization) {
+    public CompletableFuture<?> revokeTokens(TokenRevocation revocation, RelayedCredential credential) {
         var request = RevokeTokensRequest.newBuilder().setRevocation(revocation).build();
-        return new RelayedCredential(authorization, "")
-                .call(storageNode(), AdminGrpc.getRevokeTokensMethod(), request, CALL_TIMEOUT);
+        return credential.call(storageNode(), AdminGrpc.getRevokeTokensMethod(), request, CALL_TIMEOUT);
     }
 
     /** The same for a step of erasing a user. */
-    public CompletableFuture<EraseUserResponse> eraseUser(EraseUserRequest request, String authorization) {
-        return new RelayedCredential(authorization, "")
-                .call(storageNode(), ErasureGrpc.getEraseUserMethod(), request, CALL_TIMEOUT);
+    public CompletableFuture<EraseUserResponse> eraseUser(EraseUserRequest request, RelayedCredential credential) {
+        return credential.call(storageNode(), ErasureGrpc.getEraseUserMethod(), request, CALL_TIMEOUT);
     }
 
     /** The ports open only after a storage node has responded. */

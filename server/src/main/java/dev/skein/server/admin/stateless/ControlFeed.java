@@ -59,6 +59,15 @@ public final class ControlFeed {
         open = true;
     }
 
+    /** The names of the gateways that have received a state from this node, and still follow it. */
+    public List<String> gateways() {
+        return watchers.stream()
+                .filter(watcher -> watcher.sent != null)
+                .map(watcher -> watcher.request.getNode())
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
     /** Whether this node or a gateway that follows it accepts tokens of unlimited lifetime. */
     public boolean hasUnlimitedTokens() {
         return RevocationHold.isNeededBy(context.config().node())
@@ -127,7 +136,7 @@ public final class ControlFeed {
         /** The rest of the update to {@link #sent}. It may be large, so it follows the stream's flow control. */
         private final Queue<ControlFrame> unsent = new ArrayDeque<>();
 
-        private @Nullable ControlState sent;
+        private volatile @Nullable ControlState sent;
 
         Watcher(WatchControlRequest request, ServerCallStreamObserver<ControlFrame> stream) {
             this.request = request;

@@ -77,11 +77,13 @@ public final class UserErasure {
     /**
      * What every erasure of a node shares.
      *
+     * @param revoke stores a revocation; the last steps wait for the nodes
      * @param erase polls the physical erasure of a namespace on all nodes
      */
     public record Parts(
             MessagingServices messaging,
             ControlPlane control,
+            Function<TokenRevocation, CompletableFuture<Void>> revoke,
             Audit audit,
             Function<EraseOnNodeRequest, CompletableFuture<EraseResponse>> erase) {
 
@@ -98,6 +100,7 @@ public final class UserErasure {
     private final Parts parts;
     private final String user;
     private final String actor;
+    private final String address;
     private final boolean begins;
     private final UserErasureCursor.Builder cursor;
     private final UserMessages messages;
@@ -120,6 +123,7 @@ public final class UserErasure {
         this.parts = parts;
         this.user = request.getUser();
         this.actor = caller == null ? "" : caller.holder();
+        this.address = caller == null ? "" : caller.address();
         this.begins = request.getCursor().isEmpty();
         this.cursor = parse(request);
         this.messages = new UserMessages(parts.messaging, user);
@@ -180,7 +184,7 @@ public final class UserErasure {
             cursor.addNotReached("tokens, which cannot be revoked for this name: " + problem);
             return CompletableFuture.completedFuture(null);
         }
-        return parts.control.propose(ControlCommand.newBuilder().setRevokeTokens(all));
+        return parts.revoke.apply(all);
     }
 
     private CompletableFuture<EraseUserResponse> search() {
@@ -324,7 +328,7 @@ public final class UserErasure {
     }
 
     private <T> CompletableFuture<T> audited(String details, Supplier<CompletableFuture<T>> work) {
-        return parts.audit.record(new Audit.Action(actor, "", "user.erase", user, details), work);
+        return parts.audit.record(new Audit.Action(actor, address, "user.erase", user, details), work);
     }
 
     private static int shards(Stream<Namespace> namespaces) {

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when the wall clock jumps against the monotonic one. Log time, retention and dedup windows follow the wall clock, and so
- * do some of JRaft's timers; the guarantees don't, but an operator must know. A paused process moves both clocks alike and is no
+ * Notices when the wall clock jumps against the monotonic one. Some of JRaft's timers follow the wall clock;
+ * the guarantees don't, but an operator must know. A paused process moves both clocks alike and is no
  * jump. Called by the house thread only.
  */
 public final class ClockWatch implements Runnable {

@@ -42,6 +42,7 @@ import dev.skein.wire.Errors;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -178,7 +179,7 @@ public final class EdgeApi {
      * @param usage what the connection has used of its quota
      */
     public CompletableFuture<ApiResponse> ask(
-            HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage) {
+            HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage, SocketAddress client) {
         AccessVerdict verdict = authenticate(request, target);
         if (verdict instanceof AccessVerdict.Refused refused) {
             return CompletableFuture.completedFuture(unauthorized(refused));
@@ -191,6 +192,7 @@ public final class EdgeApi {
                             + " API requests in flight; retry, or try another node");
         }
         Caller caller = parts.access().orElseThrow().caller(((AccessVerdict.Granted) verdict).grant(), usage);
+        caller.keepAddress(client);
         caller.keepAuthorization(
                 "apikey " + ApiKeyHeaders.offered(request, target).get(0));
         boolean byStatus = "transport".equalsIgnoreCase(request.headers().get("X-Centrifugo-Error-Mode"));

@@ -3,10 +3,9 @@ package dev.skein.server.gateway.api;
 import dev.skein.proto.admin.v1.EraseUserRequest;
 import dev.skein.proto.admin.v1.EraseUserResponse;
 import dev.skein.proto.admin.v1.TokenRevocation;
-import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.server.access.Caller;
+import dev.skein.server.admin.Revoker;
 import dev.skein.server.audit.Audit;
-import dev.skein.server.peer.ControlPlane;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -16,18 +15,18 @@ public record UserAdmin(
         BiFunction<EraseUserRequest, Caller, CompletableFuture<EraseUserResponse>> erase) {
 
     public static UserAdmin local(
-            ControlPlane control,
+            Revoker revoker,
             Audit audit,
             BiFunction<EraseUserRequest, Caller, CompletableFuture<EraseUserResponse>> erase) {
         return new UserAdmin(
                 (revocation, caller) -> audit.record(
                         new Audit.Action(
                                 caller.holder(),
-                                "",
+                                caller.address(),
                                 "token.revoke",
                                 revocation.getSubject() + revocation.getTokenId(),
                                 "revoke_tokens"),
-                        () -> control.propose(ControlCommand.newBuilder().setRevokeTokens(revocation))),
+                        () -> revoker.revokeTokens(revocation)),
                 erase);
     }
 }

@@ -2,23 +2,37 @@ package dev.skein.server.gateway.hook;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What hooks are told of the HTTP request that opened a connection.
  *
  * @param transport as in {@code HookRequest.transport}
  * @param headers those that any hook forwards, by their names in lower case
+ * @param address the client's, for the audit log; null if it is unknown
  */
-public record ClientRequest(String transport, Map<String, String> headers) {
+public record ClientRequest(
+        String transport,
+        Map<String, String> headers,
+        @Nullable SocketAddress address) {
 
     public static final ClientRequest NONE = new ClientRequest("", Map.of());
 
     /** Values of {@code Sec-Fetch-Mode} with which a browser sends {@code Origin} to every other origin. */
     private static final Set<String> CHECKED_MODES = Set.of("cors", "same-origin", "websocket");
+
+    public ClientRequest(String transport, Map<String, String> headers) {
+        this(transport, headers, null);
+    }
+
+    public ClientRequest from(@Nullable SocketAddress client) {
+        return new ClientRequest(transport, headers, client);
+    }
 
     static ClientRequest of(String transport, HttpHeaders request, Set<String> names) {
         Map<String, String> headers = new HashMap<>();

@@ -13,6 +13,7 @@ import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.runtime.loop.Loop;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -58,6 +59,11 @@ final class ClientConnection {
 
     String id() {
         return id;
+    }
+
+    @Nullable
+    SocketAddress address() {
+        return opening.address();
     }
 
     Loop loop() {

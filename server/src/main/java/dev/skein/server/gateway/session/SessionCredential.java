@@ -115,6 +115,7 @@ final class SessionCredential {
             client.close(Farewell.CONNECTION_LIMIT);
             return false;
         }
+        granted.keepAddress(client.address());
         granted.rights().atGateway(client.subscriptions());
         caller = granted;
         return true;

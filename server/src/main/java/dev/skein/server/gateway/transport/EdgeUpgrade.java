@@ -132,7 +132,7 @@ public final class EdgeUpgrade {
         context.pipeline().addLast("frames", messages).addLast("session", transport);
         context.pipeline().remove(RequestDeadline.class);
         context.pipeline().remove(context.handler());
-        sessions.open(transport, opening)
+        sessions.open(transport, opening.from(context.channel().remoteAddress()))
                 .ifPresentOrElse(
                         session -> {
                             transport.attach(session);

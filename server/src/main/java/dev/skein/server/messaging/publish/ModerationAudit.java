@@ -11,6 +11,7 @@ import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.audit.Audit;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
@@ -50,7 +51,7 @@ public final class ModerationAudit {
     }
 
     /** Starts the record if a valid section is a moderator's change. Returns a reply that also records the outcome. */
-    Consumer<PublishOutcome> begin(String actor, SectionView section, Consumer<PublishOutcome> reply) {
+    Consumer<PublishOutcome> begin(PublishPermit permit, SectionView section, Consumer<PublishOutcome> reply) {
         if (section.messages() != 1 || !MessageFields.hasChange(section, 0)) {
             return reply;
         }
@@ -58,7 +59,8 @@ public final class ModerationAudit {
         if (!body.getChange().getModerator()) {
             return reply;
         }
-        Audit.Action action = action(actor, section.channel(0), body);
+        String actor = permit.actor();
+        Audit.Action action = action(permit, section.channel(0), body);
         ActorHour now = new ActorHour(actor, TimeUnit.NANOSECONDS.toHours(time.nanoTime()));
         if (counts.asMap().merge(now, 1L, Long::sum) > RECORDS_PER_HOUR_MAX) {
             return reply.andThen(outcome -> {
@@ -91,12 +93,12 @@ public final class ModerationAudit {
                 && !accepted.receipts().get(0).getDuplicate();
     }
 
-    private static Audit.Action action(String actor, String channel, MessageBody body) {
+    private static Audit.Action action(PublishPermit permit, String channel, MessageBody body) {
         Change change = body.getChange();
         String user = Authors.user(body);
         return new Audit.Action(
-                actor,
-                "",
+                permit.actor(),
+                permit.address(),
                 "message." + ChangeKinds.word(change.getKind()),
                 channel,
                 "serial=" + change.getTarget() + (user.isEmpty() ? "" : " user=" + Printable.escape(user)));

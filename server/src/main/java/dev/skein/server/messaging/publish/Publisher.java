@@ -78,7 +78,7 @@ public final class Publisher {
         if (publish == null) {
             refuse(Objects.requireNonNull(refusal), reply);
         } else if (refusal == null) {
-            admit(publish, share, parts.moderation.begin(permit.actor(), publish.section(), reply));
+            admit(publish, share, parts.moderation.begin(permit, publish.section(), reply));
         } else {
             admit(
                     publish,

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.Section;
+import dev.skein.server.access.PublishPermit;
+import dev.skein.server.access.Writer;
 import dev.skein.server.testing.RecordingAudit;
 import dev.skein.wire.SectionView;
 import java.time.Duration;
@@ -27,13 +29,18 @@ final class ModerationAuditTest {
                 .setModerator(true);
 
         for (int i = 0; i < ModerationAudit.RECORDS_PER_HOUR_MAX + 3; i++) {
-            audit.begin("sub:eve", SectionView.of(edit), outcome -> {});
+            begin(audit, "sub:eve", SectionView.of(edit));
         }
-        audit.begin("sub:ann", SectionView.of(edit), outcome -> {});
+        begin(audit, "sub:ann", SectionView.of(edit));
         clock.after(Duration.ofHours(1).toNanos(), () -> {});
         clock.step(Long.MAX_VALUE);
-        audit.begin("sub:eve", SectionView.of(edit), outcome -> {});
+        begin(audit, "sub:eve", SectionView.of(edit));
 
         assertEquals(ModerationAudit.RECORDS_PER_HOUR_MAX + 2, log.actions.size());
+    }
+
+    private static void begin(ModerationAudit audit, String actor, SectionView section) {
+        Writer writer = new Writer(1, true, channel -> false);
+        audit.begin(new PublishPermit(section, actor, "", writer, false, null), section, outcome -> {});
     }
 }

@@ -122,7 +122,7 @@ class PublisherTest implements Proposals {
     private void publish(Publisher session, long share, int count, int timeoutMs) {
         Writer writer = new Writer(share, true, channel -> false);
         for (int i = 0; i < count; i++) {
-            session.publish(new PublishPermit(section("m"), "", writer, false, null), timeoutMs, outcome -> {
+            session.publish(new PublishPermit(section("m"), "", "", writer, false, null), timeoutMs, outcome -> {
                 if (outcome instanceof PublishOutcome.Refused refused) {
                     refusals.add(refused.error().getReason());
                 }
