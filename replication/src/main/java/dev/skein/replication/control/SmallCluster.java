@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Placement for a cluster that is too small for either survival goal, such as a single node. A shard gets three voters
- * in its home region, or one if the region has fewer than three nodes, and a learner in every other region. The leader
- * carries the result in the command, so applying and replaying the log are unchanged. Stateless.
+ * Clusters that are too small for either survival goal, such as a single node. From feature level 5 on the planner
+ * places their shards. Below it, a shard gets three voters in its home region, or one if the region has fewer than
+ * three nodes, and a learner in every other region. Stateless.
  */
 public final class SmallCluster {
 
@@ -102,7 +102,10 @@ public final class SmallCluster {
     }
 
     private static long zones(List<NodeRecord> nodes) {
-        return nodes.stream().map(NodeRecord::getZone).distinct().count();
+        return nodes.stream()
+                .map(node -> List.of(node.getRegion(), node.getZone()))
+                .distinct()
+                .count();
     }
 
     private static long regions(List<NodeRecord> nodes) {

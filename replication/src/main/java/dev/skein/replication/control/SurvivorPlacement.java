@@ -188,13 +188,15 @@ public final class SurvivorPlacement {
                 Comparator.comparing((NodeRecord node) -> !node.getRegion().equals(spec.getHomeRegion()))
                         .thenComparing(node -> !Placement.isOn(before, node.getNode())));
         List<NodeRecord> eligible = new ArrayList<>(candidates);
-        if (spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_ZONE) {
-            eligible.removeIf(node -> !node.getRegion().equals(spec.getHomeRegion()));
+        Predicate<NodeRecord> away = node -> spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_ZONE
+                && !node.getRegion().equals(spec.getHomeRegion());
+        if (eligible.size() < VOTERS) {
+            eligible.removeIf(away);
         }
         List<NodeRecord> voters = new ArrayList<>();
         while (voters.size() < VOTERS && !eligible.isEmpty()) {
             NodeRecord farthest = eligible.stream()
-                    .min(Comparator.comparingInt(node -> closeness(node, voters)))
+                    .min(Comparator.comparing(away::test).thenComparingInt(node -> closeness(node, voters)))
                     .orElseThrow();
             eligible.remove(farthest);
             voters.add(farthest);

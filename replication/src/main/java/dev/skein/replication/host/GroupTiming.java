@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 final class GroupTiming implements Supplier<ElectionTiming> {
 
-    /** A group's voters in the order of preference, and whether it is meant to survive the loss of a region. */
+    /** A group's voters in the order of preference, and whether they are, or should be, in several regions. */
     private record Layout(List<String> voters, boolean spansRegions) {}
 
     /** Keeps the version and not the state, which would stay on the heap for as long as a replica is idle. */
@@ -60,11 +60,18 @@ final class GroupTiming implements Supplier<ElectionTiming> {
     private static Layout layout(ControlState state, ShardId shard) {
         Optional<Namespace> namespace = NamespaceLifecycle.find(state, shard.namespace())
                 .filter(found -> shard.number() < found.getPlacementsCount());
-        return namespace
-                .map(found -> new Layout(
-                        found.getPlacements(shard.number()).getVotersList(),
-                        found.getSpec().getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION))
-                .orElse(new Layout(List.of(), true));
+        if (namespace.isEmpty()) {
+            return new Layout(List.of(), true);
+        }
+        List<String> voters = namespace.get().getPlacements(shard.number()).getVotersList();
+        long regions = state.getNodesList().stream()
+                .filter(node -> voters.contains(node.getNode()))
+                .map(NodeRecord::getRegion)
+                .distinct()
+                .count();
+        return new Layout(
+                voters,
+                regions > 1 || namespace.get().getSpec().getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION);
     }
 
     private LiveTiming live() {

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 
 /**
  * Makes the changes that a shard needs: off dead and leaving nodes, and into line with its namespace's policy. Every
- * replica that can stay does. If the goal cannot be met, voters are only replaced within their regions, and never so
- * that they span fewer zones.
+ * replica that can stay does. If the goal cannot be met, a shard still gets three voters whenever its regions have
+ * three nodes, and voters are never replaced so that they span fewer zones.
  */
 final class Repair {
 
@@ -119,9 +119,8 @@ final class Repair {
     private Optional<String> fill(PlannedShard shard, Map<PlannedRegion, Integer> counts, List<PlannedNode> voters) {
         for (Map.Entry<PlannedRegion, Integer> seats : counts.entrySet()) {
             PlannedRegion region = seats.getKey();
-            Predicate<PlannedNode> inNewZone = node -> voters.stream().noneMatch(node::sharesZoneWith);
             for (int i = 0; i < seats.getValue(); i++) {
-                Optional<PlannedNode> voter = choose(shard, region, inNewZone);
+                Optional<PlannedNode> voter = choose(shard, region, inNewZone(voters));
                 if (voter.isEmpty()) {
                     return Optional.of(Checks.text(
                             "region", region.name, "a reachable node with room, in a zone without another voter"));
@@ -135,36 +134,69 @@ final class Repair {
     }
 
     private List<PlannedNode> belowGoal(PlannedShard shard, List<PlannedRegion> ring) {
+        boolean atHome = !ring.isEmpty() && ring.getFirst().name.equals(shard.homeRegion());
+        // Voters that meet the goal ZONE, or that are to span regions, are only replaced within their regions.
+        boolean anyRegion = atHome && !shard.spansRegions() && !areZonesOfOneRegion(shard.voters);
         List<PlannedNode> voters = new ArrayList<>(shard.voters);
         for (PlannedNode voter : shard.voters) {
-            if (!voter.stays() && shard.mayUse(voter.region)) {
-                List<PlannedNode> others =
-                        voters.stream().filter(other -> other != voter).toList();
-                boolean shares = others.stream().anyMatch(voter::sharesZoneWith);
-                Predicate<PlannedNode> fits = node ->
-                        !voters.contains(node) && (shares || others.stream().noneMatch(node::sharesZoneWith));
-                Optional<PlannedNode> heir =
-                        others.isEmpty() ? onlyVoter(shard, voter.region) : vacant(shard, voter.region, fits);
-                heir.ifPresent(node -> Collections.replaceAll(voters, voter, node));
+            Optional<PlannedNode> heir = Optional.empty();
+            if (anyRegion && voters.size() > 1 && !(voter.stays() && shard.mayUse(voter.region))) {
+                heir = heir(shard, ring, voter.region == ring.getFirst() ? keepsZones(voter, voters) : isNew(voters));
+            } else if (!voter.stays() && shard.mayUse(voter.region)) {
+                heir = voters.size() == 1
+                        ? onlyVoter(shard, voter.region)
+                        : heir(shard, List.of(voter.region), keepsZones(voter, voters));
             }
+            heir.ifPresent(node -> Collections.replaceAll(voters, voter, node));
         }
-        boolean atHome = !ring.isEmpty() && ring.get(0).name.equals(shard.homeRegion());
-        return atHome && !shard.spansRegions() ? grown(shard, ring.get(0), voters) : voters;
+        return atHome ? grown(shard, ring, voters) : voters;
     }
 
-    /** Three voters in fewer than three zones still survive the loss of a node. */
-    private List<PlannedNode> grown(PlannedShard shard, PlannedRegion home, List<PlannedNode> voters) {
+    private static boolean areZonesOfOneRegion(List<PlannedNode> voters) {
+        return voters.stream().map(node -> node.region).distinct().count() == 1
+                && voters.stream().map(PlannedNode::zone).distinct().count() >= PlannedShard.VOTERS_MIN;
+    }
+
+    /** The nodes that can replace a voter without narrowing the spread over zones. */
+    private static Predicate<PlannedNode> keepsZones(PlannedNode voter, List<PlannedNode> voters) {
+        List<PlannedNode> others =
+                voters.stream().filter(other -> other != voter).toList();
+        return others.stream().anyMatch(voter::sharesZoneWith)
+                ? isNew(voters)
+                : isNew(voters).and(inNewZone(others));
+    }
+
+    private static Predicate<PlannedNode> isNew(List<PlannedNode> voters) {
+        return node -> !voters.contains(node);
+    }
+
+    private static Predicate<PlannedNode> inNewZone(List<PlannedNode> voters) {
+        return node -> voters.stream().noneMatch(node::sharesZoneWith);
+    }
+
+    /** A reachable node of the first region that has one. A learner is preferred, because it needs no copy. */
+    private Optional<PlannedNode> heir(PlannedShard shard, List<PlannedRegion> regions, Predicate<PlannedNode> fits) {
+        return regions.stream()
+                .flatMap(region -> choose(shard, region, fits.and(PlannedNode::isAlive)).stream())
+                .findFirst();
+    }
+
+    /** Any three voters keep a message on two disks, and survive the loss of a node. The home region is used first. */
+    private List<PlannedNode> grown(PlannedShard shard, List<PlannedRegion> ring, List<PlannedNode> voters) {
         List<PlannedNode> three = new ArrayList<>(voters);
-        while (three.size() < PlannedShard.VOTERS_MIN) {
-            Optional<PlannedNode> next = vacant(
-                            shard, home, node -> three.stream().noneMatch(node::sharesZoneWith))
-                    .or(() -> vacant(shard, home, node -> !three.contains(node)));
-            if (next.isEmpty()) {
-                return voters.isEmpty() ? onlyVoter(shard, home).stream().toList() : voters;
+        for (PlannedRegion region : ring) {
+            for (Predicate<PlannedNode> fits : List.of(inNewZone(three), isNew(three))) {
+                for (int i = three.size(); i < PlannedShard.VOTERS_MIN; i++) {
+                    heir(shard, List.of(region), fits).ifPresent(three::add);
+                }
             }
-            three.add(next.get());
         }
-        return three;
+        if (three.size() >= PlannedShard.VOTERS_MIN) {
+            return three;
+        }
+        return voters.isEmpty() && !shard.spansRegions()
+                ? onlyVoter(shard, ring.getFirst()).stream().toList()
+                : voters;
     }
 
     /** Single voters share one node: spreading them would make every node a single point of failure. */

@@ -97,6 +97,18 @@ class SurvivorPlacementTest {
     }
 
     @Test
+    void threeSurvivorsInDifferentRegionsAllVote() {
+        ControlState state = lose(
+                cluster(SurvivalGoal.SURVIVAL_GOAL_ZONE),
+                "",
+                node -> !node.getZone().equals("a"));
+
+        assertEquals(
+                List.of("us-a", "eu-a", "ap-a"),
+                state.getNamespaces(0).getPlacements(0).getVotersList());
+    }
+
+    @Test
     void anySetOfSurvivorsGetsEveryShard() {
         for (long seed = 0; seed < 200; seed++) {
             ControlHistory history = new ControlHistory(seed);

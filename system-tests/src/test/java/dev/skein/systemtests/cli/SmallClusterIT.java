@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.cli.SkeinCli;
 import dev.skein.server.SkeinServer;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -60,6 +61,20 @@ class SmallClusterIT {
             assertTrue(status.contains("UNAVAILABLE: namespace default: 2 of 2 shards have no leader"), status);
             assertTrue(status.matches("(?s).*\nn0 +local +a +(dead|left) +\\S+ +0 .*"), status);
         });
+    }
+
+    @Test
+    void threeNodesInTwoRegionsSurviveTheLossOfTheFirst(@TempDir Path data) {
+        nodes.addAll(new TestNodes(data, "[{name: default, shards: 1}]", "us-a", "us-b", "eu-a")
+                .withUniqueNames()
+                .startAll());
+        skein(0, "publish room first");
+        eventually(() -> skein(0, "status --check"));
+
+        nodes.remove(0).closeAtOnce();
+
+        eventually(() -> assertTrue(skein(0, "history room").contains("first")));
+        eventually(() -> skein(0, "namespaces update default --retention-age 30d"));
     }
 
     private String skein(int exitCode, String command) {
