@@ -20,6 +20,7 @@ import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.Errors;
+import dev.skein.wire.Restrictions;
 import dev.skein.wire.SectionView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,8 @@ final class ShardWrites {
                     .ifPresent(told -> proposer.publish(section, told, state::notLeading));
             return;
         }
-        Optional<Error> refused = state.refusal.or(this::clockInDoubt);
+        Optional<Error> refused =
+                state.refusal.filter(why -> !passesFullDisk(section, why)).or(this::clockInDoubt);
         if (refused.isPresent() && proposer.isOpen()) {
             whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
@@ -59,6 +61,14 @@ final class ShardWrites {
             }
             proposer.publish(section, whenDone, state::notLeading);
         }
+    }
+
+    /** Below the level, a follower on a full disk may refuse the entry, and with it every later deletion. */
+    private boolean passesFullDisk(SectionView section, Error refusal) {
+        return refusal.getReason() == Reason.REASON_DISK_FULL
+                && machine.featureLevel() >= FeatureLevel.SAFE_DEFAULTS
+                && section.messages() == 1
+                && Restrictions.includes(section.message(0));
     }
 
     // A leader that refuses publishes for lack of space still deletes, which frees some.

@@ -42,6 +42,7 @@ import dev.skein.replication.jraft.stream.RaftResponses;
 import dev.skein.replication.jraft.stream.SerialLanes;
 import dev.skein.replication.jraft.stream.Sleep;
 import dev.skein.replication.jraft.timer.ElectionTimer;
+import dev.skein.wire.Restrictions;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -423,22 +424,23 @@ final class RaftRequests {
         return request.getEntriesList().stream().anyMatch(entry -> entry.getType() == EntryType.ENTRY_TYPE_DATA);
     }
 
-    /** Shorter retention reaches a full disk as control commands, and as shard entries without messages. */
+    /** A full disk still takes control commands, shard entries without messages, and {@link Restrictions}. */
     private boolean mayFreeSpace(LinkFrame frame, AppendEntriesRequest request) throws IOException {
         if (!disk.hasRoomToMakeRoom(request.getData().size())) {
             return false;
         }
-        return frame.getGroup().equals(GroupNames.CONTROL) || !holdsSections(request);
+        return frame.getGroup().equals(GroupNames.CONTROL) || !holdsMessages(request);
     }
 
-    private static boolean holdsSections(AppendEntriesRequest request) throws IOException {
+    private static boolean holdsMessages(AppendEntriesRequest request) throws IOException {
         int offset = 0;
         for (EntryMeta entry : request.getEntriesList()) {
             int end = offset + (int) entry.getDataLen();
             if (entry.getType() == EntryType.ENTRY_TYPE_DATA
-                    && ShardEntry.parseFrom(request.getData().substring(offset, end))
-                                    .getSectionsCount()
-                            > 0) {
+                    && ShardEntry.parseFrom(request.getData().substring(offset, end)).getSectionsList().stream()
+                            .flatMap(section -> section.getChannelsList().stream())
+                            .flatMap(channel -> channel.getMessagesList().stream())
+                            .anyMatch(body -> !Restrictions.includes(body))) {
                 return true;
             }
             offset = end;
