@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.skein.core.Directories;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.OwnedProcess;
 import java.io.IOException;
@@ -69,7 +70,7 @@ public final class ClusterDirectory {
 
     public void create() throws IOException {
         for (String folder : new String[] {"config", "logs", "data"}) {
-            Files.createDirectories(root.resolve(folder));
+            Directories.makePrivate(Files.createDirectories(root.resolve(folder)));
         }
     }
 

@@ -46,7 +46,8 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     /**
-     * Opens a directory that belongs to this node of this cluster, or makes an empty one its own.
+     * Opens a directory that belongs to this node of this cluster, or makes an empty one its own. Other accounts lose
+     * their access to it.
      *
      * @param fresh makes the storage id and incarnation when the directory is new
      * @throws StorageRefusedException when the directory must not be used
@@ -58,6 +59,7 @@ public final class NodeStorage implements AutoCloseable {
             lock = lock(directory);
             StorageIdentity identity = readOrMake(directory, cluster, node, fresh);
             identity.requireOwner(directory, cluster, node);
+            Directories.makePrivate(directory);
             return new NodeStorage(directory, identity, lock);
         } catch (IOException failure) {
             closeQuietly(lock);

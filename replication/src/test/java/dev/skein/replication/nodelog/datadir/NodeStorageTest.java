@@ -13,6 +13,7 @@ import dev.skein.replication.nodelog.StorageRefusedException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,23 @@ class NodeStorageTest {
         try (NodeStorage storage = open("demo", NODE)) {
             assertEquals(made, storage.id());
         }
+    }
+
+    @Test
+    void otherAccountsLoseTheirAccessUnlessTheDirectoryIsRefused() throws IOException {
+        open("demo", NODE).close();
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        refusal("production", NODE);
+        assertEquals("rwxr-xr-x", permissions(directory));
+        try (NodeStorage storage = open("demo", NODE)) {
+            assertEquals("rwx------", permissions(directory));
+            assertEquals("rwx------", permissions(storage.directory("log")));
+        }
+    }
+
+    private static String permissions(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
     @Test

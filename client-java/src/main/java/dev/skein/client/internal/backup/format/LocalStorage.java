@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,15 +62,13 @@ public record LocalStorage(Path root) implements Storage {
 
     @Override
     public Closeable beginWriting() throws IOException {
-        if (!Files.isDirectory(root)) {
-            create(root);
-            restrictToOwner();
-        }
+        create(root);
         Set<String> names = names(root);
         if (!names.contains(CATALOG) && !HARMLESS.containsAll(names)) {
             throw new BackupException(
                     Problem.NOT_A_BACKUP, Checks.text("directory", root, "an empty directory or a Skein backup"));
         }
+        restrictToOwner();
         Path realRoot = root.toRealPath();
         if (!LOCKED.add(realRoot)) {
             throw inUse();
@@ -110,6 +107,8 @@ public record LocalStorage(Path root) implements Storage {
     @Override
     public void createDirectory(String directory) {
         create(root.resolve(directory));
+        // The root may be a mount point of another account.
+        restrictToOwner();
     }
 
     @Override
@@ -160,8 +159,8 @@ public record LocalStorage(Path root) implements Storage {
 
     private void restrictToOwner() {
         try {
-            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-        } catch (IOException | UnsupportedOperationException refused) {
+            Directories.makePrivate(root);
+        } catch (IOException refused) {
             LOG.warn("cannot restrict {} to its owner; check who may read it: {}", root, refused.toString());
         }
     }
