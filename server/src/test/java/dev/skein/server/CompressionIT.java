@@ -25,10 +25,10 @@ class CompressionIT {
     }
 
     @Test
-    void nodesCompressByDefaultAndFormAClusterWithOneThatDoesNot() {
+    void onlyNodesThatAskForItCompressAndTheyFormAClusterWithTheOthers() {
         TestNodes nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap");
-        servers = TestNodes.startAll(
-                Stream.of(nodes.text("us"), nodes.text("eu"), nodes.text("ap") + "  compression: none\n"));
+        String zstd = "  compression: zstd\n";
+        servers = TestNodes.startAll(Stream.of(nodes.text("us") + zstd, nodes.text("eu") + zstd, nodes.text("ap")));
 
         eventually("us and eu compress", () -> received(servers.get(0)) > 0 && received(servers.get(1)) > 0);
         eventually(

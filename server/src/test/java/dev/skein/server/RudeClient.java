@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 record RudeClient(boolean upgrades, byte[] first, byte[] again, int pauseMillis) {
 
     private static final int DEADLINE_MILLIS = (int) TimeUnit.SECONDS.toMillis(40);
-    private static final String UPGRADE = "GET /connection/websocket HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\n"
-            + "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
+    private static final String UPGRADE =
+            "GET /connection/websocket HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\n"
+                    + "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
 
     static RudeClient http(String first, String again, int pauseMillis) {
         return new RudeClient(false, bytes(first), bytes(again), pauseMillis);

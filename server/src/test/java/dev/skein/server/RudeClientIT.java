@@ -36,7 +36,7 @@ class RudeClientIT {
     /** Of 64 bytes, so that the size limit is reached long before the deadline for connecting. */
     private static final String FRAGMENT = "00c000000000" + "20".repeat(64);
 
-    private static final String POST = "POST /emulation HTTP/1.1\r\nHost: x\r\nContent-Length: ";
+    private static final String POST = "POST /emulation HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
 
     private record Rudeness(String name, String end, RudeClient client) {}
 

@@ -27,8 +27,6 @@ final class Clusters {
     static RestartableSkein configure(Run run, Map<String, Object> namespace, Map<String, Object> node)
             throws IOException {
         Map<String, Object> settings = new HashMap<>(node);
-        // The payloads compress ninefold, which would hide a transfer that starts again.
-        settings.put("compression", "none");
         settings.put("logSegmentBytes", run.plan().segmentBytes() + "B");
         ClusterPlan plan = ClusterPlan.of(REGIONS, 1, "global", SHARDS)
                 .withNamespaces(

@@ -19,13 +19,21 @@ import java.util.Map;
  */
 public final class ReplicaBudget {
 
-    /** The budget of a node that sets none. */
+    /** The largest budget of a node that sets none. */
     public static final int REPLICAS_DEFAULT = Planner.REPLICAS_DEFAULT;
+
+    /** An idle replica takes about a third of this. The rest is for its traffic, and for the node's caches. */
+    public static final int HEAP_BYTES_PER_REPLICA = 128 << 10;
 
     /** Half of the largest gRPC message. Token revocations and node registrations may go beyond it. */
     static final int STATE_BYTES_MAX = Limits.GRPC_MESSAGE_BYTES_MAX / 2;
 
     private ReplicaBudget() {}
+
+    /** The budget of a node that sets none. */
+    public static int forHeap(long heapBytes) {
+        return Math.clamp(heapBytes / HEAP_BYTES_PER_REPLICA, 1, REPLICAS_DEFAULT);
+    }
 
     /** The most replicas that may be placed on a node. */
     public static int of(NodeRecord node) {
@@ -41,7 +49,7 @@ public final class ReplicaBudget {
             if (replicas > of(node) && replicas > had.getOrDefault(node.getNode(), 0)) {
                 throw refusal(
                         Checks.text("replicas on node " + node.getNode(), replicas, "at most " + of(node)),
-                        "use fewer shards, add nodes, or raise its node.replicasMax");
+                        "use fewer shards, add nodes, or raise its node.replicasMax, which follows the heap");
             }
         }
         int bytes = bytes(after);

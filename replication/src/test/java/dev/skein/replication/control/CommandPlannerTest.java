@@ -82,9 +82,15 @@ final class CommandPlannerTest {
 
         assertEquals(
                 "replicas on node ap-a: 12 (expected: at most 10); use fewer shards, add nodes, "
-                        + "or raise its node.replicasMax",
+                        + "or raise its node.replicasMax, which follows the heap",
                 refusal(all.get(7)));
         assertEquals(2, machine.state().getNamespacesCount());
+    }
+
+    @Test
+    void theDefaultBudgetFollowsTheHeap() {
+        assertEquals(640, ReplicaBudget.forHeap(80L << 20));
+        assertEquals(4_096, ReplicaBudget.forHeap(8L << 30));
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.skein.core.tls.Loopback;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The gateway for browsers and phones. On an address that isn't loopback its port is encrypted, or stands behind a proxy that encrypts.
@@ -15,7 +16,7 @@ import java.util.Optional;
  * @param proxied whether a proxy stands before the port, which may let anybody in, also to a loopback address
  * @param advertised where browsers reach it; empty: where it listens
  * @param hooks the backend's endpoints that are asked about clients
- * @param hosts the host names that requests may use besides loopback; empty: any
+ * @param hosts the host names that requests may use besides loopback and the gateway's own
  * @param subscriptionsMax of one connection
  */
 public record EdgeConfig(
@@ -49,6 +50,14 @@ public record EdgeConfig(
 
     public Optional<AdvertisedUrl> advertisedUrl() {
         return advertised.flatMap(AdvertisedUrl::parse);
+    }
+
+    /** The listed host names, and those of the addresses at which the gateway listens and is advertised. */
+    public List<String> hostNames() {
+        Stream<String> addresses =
+                Stream.concat(Stream.of(listen), advertisedUrl().map(AdvertisedUrl::address).stream());
+        Stream<String> own = addresses.map(address -> address.substring(0, address.lastIndexOf(':')));
+        return Stream.concat(hosts.stream(), own).toList();
     }
 
     /** The advertised path prefix; empty if there is none. */

@@ -75,7 +75,8 @@ public final class EdgePort implements AutoCloseable {
         EdgeApi api = new EdgeApi(sessions, userAdmin);
         ByteBudget bodies = new ByteBudget(EdgeLimits.API_BUFFER_BYTES_MAX);
         Origins allowed = new Origins(config.origins());
-        Hosts hosts = new Hosts(config.hosts());
+        Hosts hosts = new Hosts(
+                config.hostNames(), parts.access().isPresent() && config.hosts().isEmpty());
         Optional<PathPrefix> prefix =
                 Optional.of(config.pathPrefix()).filter(path -> !path.isEmpty()).map(PathPrefix::new);
         Optional<ConsolePages> pages = console.map(shown -> new ConsolePages(shown, parts.access()));

@@ -114,7 +114,7 @@ final class ConfigText {
               scrubBytesPerSecond: 1MiB
               scrubPause: 1h
               catchUpBytesPerSecond: 8MiB
-              compression: none
+              compression: zstd
               eventLoopThreads: 3
               sessionsMax: 1000
               replicasMax: 100

@@ -15,9 +15,12 @@ public final class Hosts {
     private final boolean any;
     private final Origins listed;
 
-    /** Takes names in which {@code *} stands for any characters. An empty list allows every host. */
-    public Hosts(List<String> patterns) {
-        any = patterns.isEmpty();
+    /**
+     * @param patterns names in which {@code *} stands for any characters
+     * @param any whether other names are allowed too, which is safe only with access control
+     */
+    public Hosts(List<String> patterns, boolean any) {
+        this.any = any;
         listed = new Origins(patterns);
     }
 
