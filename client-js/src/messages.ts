@@ -33,7 +33,7 @@ export interface Message<T = unknown> {
   ephemeral: boolean;
   time: Date;
   data: T;
-  /** In a page, in place of `data` that is not JSON. */
+  /** In place of `data` that is not JSON. */
   base64?: string;
   /** Absent if a backend published it without naming a user. */
   author?: Author;
@@ -124,15 +124,15 @@ export function toReceipt(wire: WireReceipt): Receipt {
 
 export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {} }: WireMessage): Message<T> {
   const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...rest } = tags;
-  const { 'skein-edge-moderator': forAll, ...own } = rest;
+  const { 'skein-edge-moderator': forAll, 'skein-edge-base64': pushed, ...own } = rest;
   const room = kind === ROOM_KIND && { room: toRoomChange(data as WireRoomChange) };
   const more = { ...(forAll && { moderator: true }), ...room };
   return {
     serial: offset ?? 0,
     ephemeral: !offset,
     time: new Date(time ?? 0),
-    data: data as T,
-    base64: b64data,
+    data: (pushed === undefined ? data : undefined) as T,
+    base64: pushed === '' ? undefined : (pushed ?? b64data),
     author: info && { user: info.user, client: info.client, info: info.conn_info, channelInfo: info.chan_info },
     key,
     change: kind ? { kind: kind as ChangeKind, target: Number(target ?? 0), reaction, ...more } : undefined,

@@ -246,11 +246,11 @@ function reactionsOf({ reactions = {}, own = [] }: Outline): Reaction[] {
 
 /** By the rules of the server's folded history. Only a publish hook can tag the message of a client. */
 function revised<T>(message: FoldedMessage<T>, event: Message<T>): FoldedMessage<T> {
-  const { data, tags, serial: version, time: edited } = event;
+  const { data, base64, tags, serial: version, time: edited } = event;
   const keptTags = message.keptTags ?? (message.author?.client ? {} : message.tags);
   const user = event.author?.user ?? '';
   if (event.change?.kind === 'edit') {
-    const text = { data, appends: [], version, edited, editSerial: version };
+    const text = { data, base64, appends: [], version, edited, editSerial: version };
     return { ...message, ...text, editor: user, keptTags, tags: { ...keptTags, ...tags } };
   }
   return {

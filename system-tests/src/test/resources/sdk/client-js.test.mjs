@@ -45,6 +45,17 @@ test('a message has its author, time and key, and typing is not stored', async (
   await eventually(async () => (await ann.presence('hall')).some(({ user }) => user === 'bob'));
 });
 
+test('a payload that is not JSON arrives in base64, as in a page', async (t) => {
+  const ann = connect(t, 'ann');
+  const seen = await follow(ann, 'text');
+  await api.call('publish', { channel: 'text', b64data: btoa('hello') });
+  await api.publish('text', 'later');
+  await eventually(() => seen.length === 2);
+
+  assert.deepEqual(seen.map(({ data, base64 }) => [data, base64]), [[undefined, btoa('hello')], ['later', undefined]]);
+  assert.deepEqual((await ann.history('text')).messages, seen);
+});
+
 test('a local page has the own writes, and leads to the older pages', async (t) => {
   const ann = await settled(t, 'ann', 'ap');
   for (let i = 1; i <= 5; i++) {

@@ -31,6 +31,11 @@ public final class Publications {
     private static final String REACTION_TAG = "skein-edge-reaction";
     private static final String FOR_ALL_TAG = "skein-edge-moderator";
 
+    private static final String BASE64_TAG = "skein-edge-base64";
+
+    /** A larger payload is left out of its tag, because it would exceed what may be queued for a client. */
+    private static final int BASE64_BYTES_MAX = 512 << 10;
+
     private Publications() {}
 
     /** A publication; all headers but the publisher's are its tags. */
@@ -89,6 +94,21 @@ public final class Publications {
                 .build();
     }
 
+    /** As an SDK gets it: a payload that the codec cannot carry is in a tag, in base64, and the data is empty. */
+    public static Publication forSdk(Publication stored, Codec codec) {
+        Publication carried = carried(stored, codec);
+        byte[] data = carried.getData().toByteArray();
+        if (codec.carries(data)) {
+            return carried;
+        }
+        String base64 =
+                data.length > BASE64_BYTES_MAX ? "" : Base64.getEncoder().encodeToString(data);
+        return carried.toBuilder()
+                .setData(NO_PAYLOAD)
+                .putTags(BASE64_TAG, base64)
+                .build();
+    }
+
     /** As the server API returns it: a payload that the codec cannot carry is in base64. */
     public static ApiPublication forApi(Publication stored, Codec codec) {
         Publication carried = carried(stored, codec);
@@ -111,8 +131,10 @@ public final class Publications {
         return info.isEmpty() || codec.carries(info.toByteArray());
     }
 
-    static ByteString payload(TailMessage message) {
-        return payload(message.stored().getBody());
+    /** The data of {@link #forSdk}. */
+    static byte[] data(TailMessage message, Codec codec) {
+        byte[] data = payload(message.stored().getBody()).toByteArray();
+        return codec.carries(data) ? data : NO_PAYLOAD.toByteArray();
     }
 
     private static ByteString payload(MessageBody body) {

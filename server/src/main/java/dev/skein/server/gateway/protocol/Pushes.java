@@ -26,8 +26,8 @@ public final class Pushes {
         this.codec = codec;
     }
 
-    /** The push of a channel's message; null when clients of this codec can't be sent its payload. */
-    public byte @Nullable [] whole(String channel, long epoch, TailMessage message) {
+    /** The push of a channel's message. */
+    public byte[] whole(String channel, long epoch, TailMessage message) {
         return of(channel, epoch, message, null, false);
     }
 
@@ -36,11 +36,11 @@ public final class Pushes {
      *
      * @param before what the subscription was sent before; null: nothing, so that the message is sent whole
      */
-    public byte @Nullable [] difference(String channel, long epoch, TailMessage message, @Nullable TailMessage before) {
+    public byte[] difference(String channel, long epoch, TailMessage message, @Nullable TailMessage before) {
         return of(channel, epoch, message, before, true);
     }
 
-    private byte @Nullable [] of(
+    private byte[] of(
             String channel, long epoch, TailMessage message, @Nullable TailMessage before, boolean differences) {
         // Ephemeral messages have the serial of the message before them, and would evict that and each other.
         int number = message.ephemeral() ? System.identityHashCode(message) : Long.hashCode(message.serial());
@@ -52,19 +52,12 @@ public final class Pushes {
             return known;
         }
         byte[] bytes =
-                encode(channel, Publications.carried(Publications.of(message, epoch), codec), before, differences);
-        if (bytes != null) {
-            places.set(place, Pushed.of(channel, message, before, differences, bytes));
-        }
+                encode(channel, Publications.forSdk(Publications.of(message, epoch), codec), before, differences);
+        places.set(place, Pushed.of(channel, message, before, differences, bytes));
         return bytes;
     }
 
-    private byte @Nullable [] encode(
-            String channel, Publication publication, @Nullable TailMessage before, boolean differences) {
-        byte[] data = publication.getData().toByteArray();
-        if (!codec.carries(data)) {
-            return null;
-        }
+    private byte[] encode(String channel, Publication publication, @Nullable TailMessage before, boolean differences) {
         Push push = Push.newBuilder().setChannel(channel).setPub(publication).build();
         if (!differences) {
             return codec.encode(Reply.newBuilder().setPush(push).build());
@@ -73,7 +66,9 @@ public final class Pushes {
                 push,
                 before == null
                         ? null
-                        : Fossil.delta(Publications.payload(before).toByteArray(), data));
+                        : Fossil.delta(
+                                Publications.data(before, codec),
+                                publication.getData().toByteArray()));
     }
 
     /**

@@ -27,7 +27,6 @@ import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.publish.EmojiSpelling;
@@ -348,10 +347,6 @@ final class Asking {
     }
 
     private void replyWith(int commandId, Histories.Answer.Page page) {
-        if (!isCarried(page)) {
-            session.client().close(Farewell.INAPPROPRIATE_PROTOCOL);
-            return;
-        }
         session.client()
                 .reply(Reply.newBuilder()
                         .setId(commandId)
@@ -362,16 +357,10 @@ final class Asking {
                         .build());
     }
 
-    private boolean isCarried(Histories.Answer.Page page) {
-        return page.publications().stream()
-                .allMatch(
-                        each -> session.client().codec().carries(each.getData().toByteArray()));
-    }
-
     private List<Publication> carried(Histories.Answer.Page page) {
         return page.publications().stream()
                 .map(publication ->
-                        Publications.carried(publication, session.client().codec()))
+                        Publications.forSdk(publication, session.client().codec()))
                 .toList();
     }
 

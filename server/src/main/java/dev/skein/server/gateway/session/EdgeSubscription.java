@@ -351,11 +351,6 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
             byte[] push = granted.differences()
                     ? encoded.difference(channel(), epoch, each, before)
                     : encoded.whole(channel(), epoch, each);
-            if (push == null) {
-                session.client().push(pushes);
-                session.client().close(Farewell.INAPPROPRIATE_PROTOCOL);
-                return;
-            }
             pushes.add(push);
             before = granted.differences() ? each : null;
         }
