@@ -162,6 +162,23 @@ class RoomOptionsIT {
     }
 
     @Test
+    void readMarkersHaveARateLimitOfTheirOwn() {
+        create("marker-rate", "user_writes_per_second: 1 slow_mode_ms: 1");
+        EdgeClient eve = connect("eve", cluster.gateway);
+
+        int refused = 0;
+        for (int i = 0; i < 1_000 && refused < 200; i++) {
+            JsonNode reply = publish(eve, "ready", "'change':{'kind':'read','target':1}");
+            refused += reply.at("/error/code").asInt() == 111 ? 1 : 0;
+        }
+        assertEquals(200, refused);
+
+        for (int i = 0; i < 3; i++) {
+            assertAccepted(publish(eve, "room" + i, "'data':1"));
+        }
+    }
+
+    @Test
     void aUserHasOnlySoManyConnections() {
         create("few", "user_connections_max: 2");
         EdgeClient first = connect("eve", cluster.gateway);

@@ -61,8 +61,13 @@ public final class WriteLimits {
     /** A changed rate starts a new bucket. */
     private record Key(String namespace, long share, int perSecond) {}
 
-    /** Typing indicators have a bucket of their own, so that they never delay the message. */
-    private record Buckets(RateBucket writes, RateBucket ephemeral, RateBucket retryChecks) {}
+    /** Typing indicators and read markers have buckets of their own, so that they never delay a message. */
+    private record Buckets(RateBucket writes, RateBucket ephemeral, RateBucket markers, RateBucket retryChecks) {
+
+        RateBucket of(SectionView section) {
+            return section.ephemeral() ? ephemeral : isMarker(section) ? markers : writes;
+        }
+    }
 
     /**
      * What becomes of a publish.
@@ -108,8 +113,7 @@ public final class WriteLimits {
         }
         if (perSecond != 0) {
             Buckets buckets = bucketsOf(namespace, writer.share(), perSecond);
-            long waitNanos =
-                    take(publish.section().ephemeral() ? buckets.ephemeral : buckets.writes, messages, perSecond);
+            long waitNanos = take(buckets.of(publish.section()), messages, perSecond);
             if (waitNanos > 0) {
                 return onlyRetry(publish, buckets, exceeded("writes", namespace, perSecond, waitNanos));
             }
@@ -146,7 +150,9 @@ public final class WriteLimits {
     }
 
     private Decision onlyRetry(CheckedPublish publish, Buckets buckets, Error refusal) {
-        if (!publish.repeatable()) {
+        // A marker without a producer has no receipt to find, and must not use up the checks that messages need.
+        if (!publish.repeatable()
+                || (isMarker(publish.section()) && publish.section().producer().isEmpty())) {
             return new Decision(null, refusal);
         }
         long waitNanos = take(buckets.retryChecks, checks(publish), RETRY_CHECKS_PER_SECOND);
@@ -159,6 +165,11 @@ public final class WriteLimits {
                 refusal.getReason() != Reason.REASON_QUOTA_EXCEEDED
                         ? exceeded("refused writes", publish.shard().namespace(), RETRY_CHECKS_PER_SECOND, waitNanos)
                         : refusal);
+    }
+
+    private static boolean isMarker(SectionView section) {
+        return MessageFields.hasChange(section, 0)
+                && ChangeKinds.isMarker(MessageFields.decode(section.message(0)).getChange());
     }
 
     private static int checks(CheckedPublish publish) {
@@ -181,6 +192,7 @@ public final class WriteLimits {
                 .computeIfAbsent(
                         new Key(namespace, share, perSecond),
                         first -> new Buckets(
+                                writeBucket(perSecond),
                                 writeBucket(perSecond),
                                 writeBucket(perSecond),
                                 new RateBucket(RETRY_CHECKS_PER_SECOND, checksNanos, time.nanoTime())));
