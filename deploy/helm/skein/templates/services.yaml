@@ -35,7 +35,12 @@ kind: Service
 metadata:
   name: {{ $name }}-edge
   labels: {{- include "skein.labels" . | nindent 4 }}
-  annotations: {{- toYaml .Values.edge.service.annotations | nindent 4 }}
+  {{- $annotations := deepCopy (.Values.edge.service.annotations | default dict) }}
+  {{- if .Capabilities.APIVersions.Has "cloud.google.com/v1/BackendConfig" }}
+    {{- $own := dict "default" (printf "%s-edge" $name) | toJson }}
+    {{- $annotations = merge $annotations (dict "cloud.google.com/backend-config" $own) }}
+  {{- end }}
+  annotations: {{- toYaml $annotations | nindent 4 }}
 spec:
   type: {{ .Values.edge.service.type }}
   selector:

@@ -113,6 +113,25 @@ class HelmChartSystemTest {
     }
 
     @Test
+    void onGkeTheLoadBalancerKeepsWebSocketsOpen() throws IOException {
+        assertEquals(List.of(), Release.render(host, "us", "").all("BackendConfig"));
+
+        String rendered = Release.template(host, "us", "", "--api-versions", "cloud.google.com/v1/BackendConfig")
+                .succeeded();
+        Release release = new Release(DeployFiles.documents(rendered), "");
+
+        assertEquals(
+                86_400,
+                release.get("BackendConfig", "skein-us-edge")
+                        .at("/spec/timeoutSec")
+                        .asInt());
+        JsonNode annotations = release.get("Service", "skein-us-edge").at("/metadata/annotations");
+        assertEquals(
+                "{\"default\":\"skein-us-edge\"}",
+                annotations.path("cloud.google.com/backend-config").asText());
+    }
+
+    @Test
     void scalingRestartsNoPodButANewConfigurationDoes() throws IOException {
         JsonNode before = storagePod("");
         assertEquals(before, storagePod("storage: {replicas: 5}"));
