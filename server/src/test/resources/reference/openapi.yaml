@@ -240,6 +240,33 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Reply"}}, application/octet-stream: {}}
         4XX: *refused
         "503": *unavailable
+  /connection/http_poll:
+    post:
+      operationId: http_poll
+      summary: Open a session that is served by long polling; later commands go to /emulation
+      description: *frames
+      security: []
+      requestBody: {content: {application/json: *command}}
+      responses:
+        "200": &polled
+          description: >-
+            The next bytes of the session's replies, each of which is one line of JSON. They can end within a line, and
+            are empty if no reply came in time.
+          content: {application/octet-stream: {}}
+        4XX: *refused
+        "503": *unavailable
+  /connection/http_poll/next:
+    post:
+      operationId: http_poll_next
+      summary: Wait for further replies of a session, at any node
+      description: In the request, `data` is the number of bytes received so far, in decimal. A poll can be repeated.
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/EmulationRequest"}}
+          application/octet-stream: {}
+      responses: {"200": *polled, 4XX: *refused}
   /connection/sse:
     get:
       operationId: sse

@@ -52,7 +52,7 @@ class AccessMatrixIT {
     /** Routes that stay open. Exports and dumps, which end by themselves, have their own test. */
     private static final Pattern LASTING =
             Pattern.compile(".*/(Session|Attend|SubscribePattern|Consume|WatchRoutes|WatchRooms|ServerReflectionInfo)"
-                    + "|Messaging/Subscribe|/connection/(?!init).*|/events|/console/(state|api/tail)");
+                    + "|Messaging/Subscribe|/connection/(?!init|http_poll).*|/events|/console/(state|api/tail)");
 
     private static final List<Holder> holders = new ArrayList<>();
     private static final Map<String, String> epochs = new HashMap<>();

@@ -479,7 +479,7 @@ class EdgeIT {
                 403,
                 EdgeHttpCall.options(edge("us-a"), "/emulation", "https://evil.example")
                         .statusCode());
-        assertEquals(404, EdgeHttpCall.get(edge("us-a"), "/").statusCode());
+        assertEquals(404, EdgeHttpCall.get(edge("us-a"), "/unknown").statusCode());
         assertEquals(405, EdgeHttpCall.get(edge("us-a"), "/emulation").statusCode());
         assertEquals("{}", EdgeHttpCall.get(edge("us-a"), "/health").body());
     }

@@ -302,6 +302,86 @@ class GatewayIT {
     }
 
     @Test
+    void aPayloadThatIsNotJsonReachesAJsonClientInATag() {
+        try (EdgeClient client = connected()) {
+            client.ask("subscribe", "{\"channel\":\"text\"}");
+            publish("text", "hello".getBytes(UTF_8));
+            publish("text", "1".getBytes(UTF_8));
+
+            JsonNode text = client.publication();
+            assertEquals("{}", text.path("data").toString());
+            assertEquals("aGVsbG8=", text.at("/tags/skein-edge-base64").asText());
+            assertEquals(1, client.publication().path("data").asInt());
+        }
+    }
+
+    @Test
+    void everyResponseSaysWhetherItMayBeStoredOrTransformed() throws IOException {
+        String never = "no-store, no-transform";
+        Map<String, String> expected = Map.of(
+                "GET /health HTTP/1.1",
+                never,
+                "GET /unknown HTTP/1.1",
+                never,
+                "GET /events?channel=x&token=" + token() + " HTTP/1.1",
+                never,
+                "POST /connection/http_stream HTTP/1.1",
+                never,
+                "POST /emulation HTTP/1.1\r\nContent-Length: 99999999",
+                never,
+                "GET /console/chat HTTP/1.1",
+                "no-cache, no-transform");
+        for (var each : expected.entrySet()) {
+            try (Socket socket = open(each.getKey() + "\r\nHost: x\r\n\r\n")) {
+                String head = head(socket);
+                assertTrue(head.contains("cache-control: " + each.getValue() + "\r\n"), head);
+            }
+        }
+        assertEquals(
+                List.of(never),
+                EdgeHttpCall.get(metricsPort(), "/metrics").headers().allValues("cache-control"));
+    }
+
+    @Test
+    void theRootPassesALoadBalancersHealthCheck() {
+        assertEquals(200, EdgeHttpCall.get(edge(), "/").statusCode());
+    }
+
+    @Test
+    void aLongPollWorksAtAnyNodeCanBeRepeatedAndEndsWithTheDisconnectCode() {
+        String other = nodes.get(1).edgeAddress().orElseThrow();
+        String greeting = EdgeHttpCall.post(
+                        edge(), "/connection/http_poll", "{\"id\":1,\"connect\":{\"token\":\"" + token() + "\"}}")
+                .body();
+        JsonNode session = EdgeHttpCall.parsed(greeting).path("connect");
+        int position = greeting.length();
+
+        toSession(other, "/emulation", session, "{\"id\":2,\"subscribe\":{\"channel\":\"polled\"}}");
+        String subscribed = poll(other, session, position).body();
+        assertTrue(EdgeHttpCall.parsed(subscribed).has("subscribe"), subscribed);
+        assertEquals(subscribed, poll(edge(), session, position).body());
+        position += subscribed.length();
+
+        toSession(edge(), "/emulation", session, "not a command");
+        String last = poll(other, session, position).body();
+        assertEquals(3501, EdgeHttpCall.parsed(last).at("/push/disconnect/code").asInt(), last);
+        assertEquals(404, poll(edge(), session, position + last.length()).statusCode());
+        assertEquals(
+                400,
+                toSession(edge(), "/connection/http_poll/next", session, "x").statusCode());
+    }
+
+    private static HttpResponse<String> poll(String address, JsonNode session, int position) {
+        return toSession(address, "/connection/http_poll/next", session, Integer.toString(position));
+    }
+
+    private static HttpResponse<String> toSession(String address, String path, JsonNode session, String data) {
+        String body = "{\"node\":%s,\"session\":%s,\"data\":\"%s\"}"
+                .formatted(session.get("node"), session.get("session"), data.replace("\"", "\\\""));
+        return EdgeHttpCall.post(address, path, body);
+    }
+
+    @Test
     void emptyFieldsArePresent() {
         JsonNode history = api("history", "{\"channel\":\"empty\",\"limit\":5}").path("result");
         assertEquals("[]", history.path("publications").toString());

@@ -2,10 +2,12 @@ package dev.skein.server.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.edge.v1.EmulationRequest;
+import dev.skein.proto.node.v1.EmulateResponse;
 import dev.skein.server.access.Usage;
 import dev.skein.server.gateway.api.EdgeApi;
 import dev.skein.server.gateway.feed.EventResponse;
 import dev.skein.server.gateway.feed.FeedRequests;
+import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
 import dev.skein.server.gateway.http.Hosts;
@@ -17,11 +19,14 @@ import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.gateway.transport.EdgeUpgrade;
 import dev.skein.server.gateway.transport.Emulation;
+import dev.skein.server.gateway.transport.PollTransport;
 import dev.skein.server.gateway.transport.SlicedReads;
 import dev.skein.server.gateway.transport.StreamTransport;
+import dev.skein.server.runtime.loop.TimeSlices;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -34,6 +39,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -57,7 +63,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final String FOREIGN_HOST =
             "Host: not allowed (expected: loopback, or a name in node.edge.hosts or skein dev --allow-host)";
     /** Load balancers request these by address. */
-    private static final Set<String> PROBES = Set.of("/health", "/ready");
+    private static final Set<String> PROBES = Set.of("/", "/health", "/ready");
 
     private static final String CONNECT = "cf_connect";
     private static final byte[] PLAIN_CONNECT = {'{', '}'};
@@ -72,6 +78,9 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /** Others have been asked for what the connection wants. */
     private boolean busy;
+
+    /** The long poll of a session that the connection waits for. */
+    private @Nullable CompletableFuture<EmulateResponse> poll;
 
     /** What an application's server has used by this connection. */
     private @Nullable Usage usage;
@@ -193,7 +202,18 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             case "/emulation" -> {
                 if (allowed(context, request, HttpMethod.POST)) {
-                    emulate(context, request);
+                    emulation(context, request).ifPresent(asked -> emulate(context, request, asked));
+                }
+            }
+            case "/connection/http_poll" -> {
+                if (admitted(context, request, HttpMethod.POST)) {
+                    ClientRequest opening = sessions.parts().hooks().request("http_poll", request.headers());
+                    answerPoll(context, request, PollTransport.open(sessions, opening, body(request)));
+                }
+            }
+            case "/connection/http_poll/next" -> {
+                if (allowed(context, request, HttpMethod.POST)) {
+                    emulation(context, request).ifPresent(asked -> pollAgain(context, request, asked));
                 }
             }
             case "/events" -> {
@@ -206,7 +226,8 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                     feeds.poll(context, request, target);
                 }
             }
-            case "/health" -> {
+            // Google's load balancers check the root, unless they are told otherwise.
+            case "/", "/health" -> {
                 if (hasRoom(context, request)) {
                     Answers.send(context, request, HttpResponseStatus.OK, "{}");
                 }
@@ -313,26 +334,64 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                         () -> transport.close(Farewell.SHUTDOWN));
     }
 
-    private void emulate(ChannelHandlerContext context, FullHttpRequest request) {
-        EmulationRequest asked;
+    // ---- requests of a session that has no connection of its own for them
+
+    private void emulate(ChannelHandlerContext context, FullHttpRequest request, EmulationRequest asked) {
+        answerSession(
+                context,
+                request,
+                Emulation.emulate(sessions, asked),
+                _ -> Answers.send(context, request, HttpResponseStatus.NO_CONTENT, ""));
+    }
+
+    private void pollAgain(ChannelHandlerContext context, FullHttpRequest request, EmulationRequest asked) {
+        Publications.number(asked.getData().toStringUtf8(), 10)
+                .ifPresentOrElse(
+                        position -> answerPoll(context, request, Emulation.poll(sessions, asked, position)),
+                        () -> Answers.badRequest(
+                                context, request, "data: not a number (expected: the bytes received so far)"));
+    }
+
+    private void answerPoll(
+            ChannelHandlerContext context, FullHttpRequest request, CompletableFuture<EmulateResponse> response) {
+        poll = response;
+        answerSession(context, request, response, found -> {
+            poll = null;
+            Answers.sendBytes(context, request, OCTETS, found.getReplies().asReadOnlyByteBuffer());
+        });
+    }
+
+    private void answerSession(
+            ChannelHandlerContext context,
+            FullHttpRequest request,
+            CompletionStage<EmulateResponse> known,
+            Consumer<EmulateResponse> whenFound) {
+        answerLater(context, known, response -> {
+            if (response.getFound()) {
+                long share = response.hasShare() ? response.getShare() : TimeSlices.UNIDENTIFIED;
+                SlicedReads.of(context).ifPresent(reads -> reads.chargeTo(share));
+                whenFound.accept(response);
+            } else {
+                Answers.send(context, request, HttpResponseStatus.NOT_FOUND, "no such session");
+            }
+        });
+    }
+
+    /** Empty if it is malformed, and then it has been answered. */
+    private static Optional<EmulationRequest> emulation(ChannelHandlerContext context, FullHttpRequest request) {
         try {
-            asked = codec(request).isText()
-                    ? Codecs.JSON.emulation(body(request))
-                    : EmulationRequest.parseFrom(body(request));
+            return Optional.of(
+                    codec(request).isText()
+                            ? Codecs.JSON.emulation(body(request))
+                            : EmulationRequest.parseFrom(body(request)));
         } catch (BadFrameException | InvalidProtocolBufferException malformed) {
             Answers.badRequest(
                     context,
                     request,
                     "malformed emulation request: "
                             + (malformed instanceof BadFrameException ? malformed.getMessage() : "invalid Protobuf"));
-            return;
+            return Optional.empty();
         }
-        answerLater(context, Emulation.emulate(sessions, asked), share -> {
-            boolean found = share.isPresent();
-            SlicedReads.of(context).ifPresent(reads -> share.ifPresent(reads::chargeTo));
-            HttpResponseStatus status = found ? HttpResponseStatus.NO_CONTENT : HttpResponseStatus.NOT_FOUND;
-            Answers.send(context, request, status, found ? "" : "no such session");
-        });
     }
 
     /** The connection asks nothing else until then. */
@@ -377,6 +436,9 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         feeds.end();
+        if (poll != null) {
+            poll.cancel(false);
+        }
         context.fireChannelInactive();
     }
 

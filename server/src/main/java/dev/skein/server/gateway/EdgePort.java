@@ -9,6 +9,7 @@ import dev.skein.server.gateway.api.EdgeApi;
 import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.console.Console;
+import dev.skein.server.gateway.http.CacheControl;
 import dev.skein.server.gateway.http.Hosts;
 import dev.skein.server.gateway.http.LimitedHeaders;
 import dev.skein.server.gateway.http.Origins;
@@ -107,6 +108,7 @@ public final class EdgePort implements AutoCloseable {
                                 .addLast("deadline", new RequestDeadline())
                                 .addLast("flush", new FlushConsolidationHandler(256, true))
                                 .addLast("http", new HttpServerCodec(decoding))
+                                .addLast("caching", CacheControl.HANDLER)
                                 .addLast("pipelining", new PipeliningLimit())
                                 .addLast("limit", new BodyLimit(api, bodies))
                                 .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))

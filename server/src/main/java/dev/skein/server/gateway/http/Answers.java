@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,6 +14,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Answers to plain requests, as browsers want them. */
@@ -39,6 +41,10 @@ public final class Answers {
         send(context, request, response(request, status, text.startsWith("{") ? JSON : TEXT, text));
     }
 
+    public static void sendBytes(ChannelHandlerContext context, HttpRequest request, String type, ByteBuffer bytes) {
+        send(context, request, response(request, HttpResponseStatus.OK, type, Unpooled.wrappedBuffer(bytes)));
+    }
+
     public static void badRequest(ChannelHandlerContext context, HttpRequest request, String text) {
         send(context, request, HttpResponseStatus.BAD_REQUEST, text);
     }
@@ -54,7 +60,7 @@ public final class Answers {
                 HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.wrappedBuffer(content));
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, type)
-                .set(HttpHeaderNames.CACHE_CONTROL, "no-cache")
+                .set(HttpHeaderNames.CACHE_CONTROL, CacheControl.REVALIDATE)
                 .set("Content-Security-Policy", policy)
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Referrer-Policy", "no-referrer");
@@ -95,9 +101,13 @@ public final class Answers {
     }
 
     private static FullHttpResponse response(HttpRequest request, HttpResponseStatus status, String type, String text) {
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
-        if (!text.isEmpty()) {
+        return response(request, status, type, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+    }
+
+    private static FullHttpResponse response(
+            HttpRequest request, HttpResponseStatus status, String type, ByteBuf body) {
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
+        if (body.isReadable()) {
             response.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
         }
         if (status.code() != HttpResponseStatus.NO_CONTENT.code()) {

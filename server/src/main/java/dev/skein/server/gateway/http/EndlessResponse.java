@@ -11,8 +11,6 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.ReferenceCountUtil;
@@ -52,10 +50,7 @@ public final class EndlessResponse extends ChannelInboundHandlerAdapter {
     public static EndlessResponse begin(ChannelHandlerContext context, FullHttpRequest request, String type) {
         EndlessResponse response = new EndlessResponse(context.channel());
         HttpResponse head = Answers.head(request, type);
-        head.headers()
-                .set(HttpHeaderNames.CACHE_CONTROL, "private, no-cache, no-store, must-revalidate, max-age=0")
-                .set(HttpHeaderNames.PRAGMA, HttpHeaderValues.NO_CACHE)
-                .set("X-Accel-Buffering", "no");
+        head.headers().set("X-Accel-Buffering", "no");
         HttpUtil.setTransferEncodingChunked(head, true);
         context.channel().writeAndFlush(head);
         if (context.isRemoved()) {

@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class RequestDeadline extends ChannelInboundHandlerAdapter {
 
     private static final long REQUEST_SECONDS_MAX = 10;
-    private static final long IDLE_SECONDS_MAX = 75;
+
+    /**
+     * A load balancer must close an idle connection first, or a request can meet the close and fail. Google's keep one
+     * for 600 s, and Cloudflare for 900 s.
+     */
+    private static final long IDLE_SECONDS_MAX = 920;
 
     /** A request that has sent this much in its period gets another one, up to the largest body. */
     private static final int PERIOD_BYTES_MIN = 8 << 10;

@@ -259,7 +259,7 @@ public final class EdgeSession implements Live {
     }
 
     /** See {@link Caller#connectionShareOf}. Thread-safe. */
-    long connectionShare() {
+    public long connectionShare() {
         return connectionShare;
     }
 

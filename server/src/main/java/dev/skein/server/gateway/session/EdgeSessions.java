@@ -4,6 +4,8 @@ import dev.skein.core.ChannelName;
 import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
 import dev.skein.proto.node.v1.EdgeChannel;
+import dev.skein.proto.node.v1.EmulateRequest;
+import dev.skein.proto.node.v1.EmulateResponse;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.Caller;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +44,7 @@ public final class EdgeSessions implements GatewayCalls {
     private final AtomicInteger opened = new AtomicInteger();
     private final Audience<EdgeSession> audience = new Audience<>();
     private final UserStreams feeds = new UserStreams();
+    private final PolledSessions polled = new PolledSessions();
     private final EdgeSession.Shared shared;
 
     /** Those whose commands come by other connections, by their secrets. */
@@ -119,8 +123,24 @@ public final class EdgeSessions implements GatewayCalls {
         return parts;
     }
 
+    /** Where a session that is served by long polling registers. */
+    public PolledSessions polled() {
+        return polled;
+    }
+
     @Override
-    public OptionalLong emulate(String secret, byte[] frame) {
+    public CompletableFuture<EmulateResponse> emulate(EmulateRequest request) {
+        if (request.hasPollPosition()) {
+            return polled.poll(request.getSession(), request.getPollPosition());
+        }
+        EmulateResponse.Builder response = EmulateResponse.newBuilder();
+        emulate(request.getSession(), request.getFrame().toByteArray())
+                .ifPresent(share -> response.setFound(true).setShare(share));
+        return CompletableFuture.completedFuture(response.build());
+    }
+
+    /** Hands a frame of commands to the session with this secret. Returns its user's share; empty if there is none. */
+    OptionalLong emulate(String secret, byte[] frame) {
         EdgeSession session = emulated.get(secret);
         if (session == null) {
             return OptionalLong.empty();

@@ -1,5 +1,5 @@
 /**
- * The WebSocket and HTTP streaming connections under a session. Owned by the connection's event loop. Start with
+ * The WebSocket, HTTP streaming and long polling under a session. Owned by the session's event loop. Start with
  * {@code WebSocketTransport}.
  */
 @NullMarked

@@ -2,14 +2,16 @@ package dev.skein.server.messaging.peer;
 
 import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
+import dev.skein.proto.node.v1.EmulateRequest;
+import dev.skein.proto.node.v1.EmulateResponse;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
-import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /** What other nodes may ask of this node's gateway. Thread-safe. */
 public interface GatewayCalls {
 
-    /** Hands a frame of commands to the session with this secret. Returns its user's share; empty if there is none. */
-    OptionalLong emulate(String secret, byte[] frame);
+    /** Hands a frame of commands or a long poll to a session. Completes on any thread. */
+    CompletableFuture<EmulateResponse> emulate(EmulateRequest request);
 
     /** Passes an order to a user's sessions, and returns how many got it. */
     int steer(SteerSessionsRequest request);

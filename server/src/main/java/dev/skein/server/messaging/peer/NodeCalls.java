@@ -256,12 +256,12 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void emulate(EmulateRequest request, StreamObserver<EmulateResponse> out) {
-        EmulateResponse.Builder response = EmulateResponse.newBuilder();
-        edge.ifPresent(gateway -> gateway.emulate(
-                        request.getSession(), request.getFrame().toByteArray())
-                .ifPresent(share -> response.setFound(true).setShare(share)));
-        out.onNext(response.build());
-        out.onCompleted();
+        edge.map(gateway -> gateway.emulate(request))
+                .orElse(CompletableFuture.completedFuture(EmulateResponse.getDefaultInstance()))
+                .thenAccept(response -> {
+                    out.onNext(response);
+                    out.onCompleted();
+                });
     }
 
     @Override

@@ -171,7 +171,10 @@ final class MetricsRequest extends SimpleChannelInboundHandler<HttpObject> {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         FullHttpResponse response =
                 new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.ALLOW, "GET, HEAD");
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, type)
+                .set(HttpHeaderNames.ALLOW, "GET, HEAD")
+                .set(HttpHeaderNames.CACHE_CONTROL, "no-store, no-transform");
         HttpUtil.setContentLength(response, body.length);
         HttpUtil.setKeepAlive(response, false);
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);

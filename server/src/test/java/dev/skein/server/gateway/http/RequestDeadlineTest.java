@@ -56,7 +56,7 @@ class RequestDeadlineTest {
     void whoIsAnsweredMaySayMoreForAWhileAndIsThenHeldToTheSame() {
         RequestDeadline.received(context);
         RequestDeadline.answered(context);
-        pass(70);
+        pass(900);
         says(9);
         assertTrue(connection.isOpen());
         says(2);
@@ -67,7 +67,7 @@ class RequestDeadlineTest {
     void whoSaysNothingMoreIsLetGo() {
         RequestDeadline.received(context);
         RequestDeadline.answered(context);
-        pass(76);
+        pass(921);
         assertFalse(connection.isOpen());
     }
 
