@@ -30,6 +30,14 @@ export class UserBinding {
     }
   }
 
+  /** Whether messages that another page has stored are this user's. If it knows none yet, it continues with theirs. */
+  shares(json: string, label: string): boolean {
+    if (!this.identity) {
+      this.restore(json, label, true);
+    }
+    return !conflict(parse(json), this.identity ?? {});
+  }
+
   /** The first token names the user even if it expires before any gateway has seen it. */
   presume(subject: string | undefined): void {
     this.identity ??= subject ? { subject } : undefined;
@@ -38,8 +46,7 @@ export class UserBinding {
   /** Returns the refusal if a new connection is another user's. Its code is that of a refused token refresh. */
   admit(next: Identity): SkeinError | undefined {
     const known = this.identity ?? {};
-    const by = known.user !== undefined && next.user !== undefined ? 'user' : 'subject';
-    const refusal = mismatch(next.user, this.expected) ?? mismatch(next[by], known[by]);
+    const refusal = mismatch(next.user, this.expected) ?? conflict(next, known);
     if (!refusal) {
       this.identity = { user: next.user ?? known.user, subject: next.subject };
       this.inherited = false;
@@ -57,6 +64,11 @@ export function subjectOf(token: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+function conflict(next: Identity, known: Identity): SkeinError | undefined {
+  const by = known.user !== undefined && next.user !== undefined ? 'user' : 'subject';
+  return mismatch(next[by], known[by]);
 }
 
 function mismatch(user?: string, expected?: string): SkeinError | undefined {

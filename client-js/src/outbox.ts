@@ -35,13 +35,24 @@ export interface PendingMessage {
 export class Outbox implements LaneOwner {
   readonly #lanes = new Map<string, Lane>();
   readonly timeoutMs: number;
-  readonly #storage;
+  #storage;
   readonly #label: string;
   readonly #key: string;
   readonly #userKey: string;
   readonly #binding: UserBinding;
   readonly #page: Partial<EventTarget> = globalThis;
-  readonly #hidden = () => this.#lanes.forEach((lane) => lane.doubtIfShared());
+  /** What this page has stored or taken over last. */
+  #known = '[]';
+  /** From `pagehide` to `pageshow`, the tab's other pages may use the storage. */
+  #suspended = false;
+  readonly #hidden = () => {
+    this.#suspended = true;
+    this.#lanes.forEach((lane) => lane.doubtIfShared());
+  };
+  readonly #shown = () => {
+    this.#takeOver();
+    this.#suspended = false;
+  };
 
   constructor(
     { user, outbox, publishTimeoutMs = 300_000 }: OutboxOptions,
@@ -70,10 +81,12 @@ export class Outbox implements LaneOwner {
   /** Takes over what an earlier page has left. */
   restore(): void {
     this.#page.addEventListener?.('pagehide', this.#hidden);
-    const messages = parse(this.#storage?.getItem(this.#key) ?? '[]');
+    this.#page.addEventListener?.('pageshow', this.#shown);
+    this.#known = this.#storage?.getItem(this.#key) ?? '[]';
+    const messages = parse(this.#known);
     const hasMessages = messages.some(({ deadlineMs }) => deadlineMs > Date.now());
     this.#binding.restore(this.#storage?.getItem(this.#userKey) ?? '{}', this.#label, hasMessages);
-    messages.forEach((message) => this.#lane(message.channel, message.producer !== '').restore(message));
+    this.#adopt(messages);
   }
 
   presume(subject: string | undefined): void {
@@ -94,6 +107,7 @@ export class Outbox implements LaneOwner {
   }
 
   add(channel: string, data: unknown, change?: Change): Promise<Receipt> {
+    this.#takeOver();
     const count = [...this.#lanes.values()].reduce((sum, lane) => sum + lane.entries.length, 1);
     if (count > PENDING_MAX) {
       throw new SkeinError(ErrorCode.limitExceeded, `unanswered messages: ${count} (expected: at most ${PENDING_MAX})`);
@@ -124,26 +138,56 @@ export class Outbox implements LaneOwner {
   }
 
   save(entries?: Entry[]): void {
+    this.#takeOver();
+    if (!this.#storage) {
+      return;
+    }
+    this.#known = JSON.stringify((entries ?? this.#entries()).map(({ message }) => message));
     try {
-      this.#storage?.setItem(this.#userKey, JSON.stringify(this.#binding.identity ?? {}));
-      this.#storage?.setItem(this.#key, JSON.stringify((entries ?? this.#entries()).map(({ message }) => message)));
+      this.#storage.setItem(this.#userKey, JSON.stringify(this.#binding.identity ?? {}));
+      this.#storage.setItem(this.#key, this.#known);
     } catch {
       // The storage is full. An outdated copy could send a message again that was reported as failed.
-      this.#storage?.removeItem(this.#key);
+      this.#storage.removeItem(this.#key);
     }
   }
 
-  /** After a refused token, the stored messages wait for their user to sign in again. */
+  /** Only the application discards the stored messages. After a refusal, they wait for their user's next client. */
   close(error: SkeinError): void {
+    this.#shown();
     const kept = this.#entries().filter(({ restored = false }) => restored || !this.#binding.inherited);
     this.#lanes.forEach((lane) => lane.close(error));
     this.#page.removeEventListener?.('pagehide', this.#hidden);
-    if (error.code === ErrorCode.invalidToken) {
+    this.#page.removeEventListener?.('pageshow', this.#shown);
+    if (error.code !== ErrorCode.closed) {
       this.save(kept);
     } else {
       this.#storage?.removeItem(this.#key);
       this.#storage?.removeItem(this.#userKey);
     }
+  }
+
+  /**
+   * A page that returns from the back/forward cache runs no constructor, and must not overwrite what later pages have
+   * left. Other events can come before its `pageshow`. It leaves the storage to them if they had another user.
+   */
+  #takeOver(): void {
+    const stored = this.#suspended ? (this.#storage?.getItem(this.#key) ?? this.#known) : this.#known;
+    if (stored === this.#known) {
+      return;
+    }
+    const known = new Set(parse(this.#known).map(messageKey));
+    const left = parse(stored).filter((message) => message.deadlineMs > Date.now() && !known.has(messageKey(message)));
+    this.#known = stored;
+    if (left.length === 0 || this.#binding.shares(this.#storage?.getItem(this.#userKey) ?? '{}', this.#label)) {
+      this.#adopt(left);
+    } else {
+      this.#storage = undefined;
+    }
+  }
+
+  #adopt(messages: StoredMessage[]): void {
+    messages.forEach((message) => this.#lane(message.channel, message.producer !== '').restore(message));
   }
 
   #entries(): Entry[] {
@@ -173,6 +217,11 @@ export class Outbox implements LaneOwner {
 
 function laneKey(channel: string, numbered: boolean): string {
   return `${Number(numbered)}${channel}`;
+}
+
+/** A read marker has no producer, and is told by its target. */
+function messageKey({ channel, producer, sequence, change }: StoredMessage): string {
+  return JSON.stringify([channel, producer, sequence, change?.target]);
 }
 
 function parse(json: string): StoredMessage[] {

@@ -159,6 +159,62 @@ test('a page that comes back does not repeat what the next one has sent', async 
   assert.deepEqual(shard.log, ['a', 'b']);
 });
 
+/** Opens an outbox in a page of its own, whose events `page.fire` sends. */
+function openInPage(link, storage, user) {
+  const listeners = new Map();
+  globalThis.addEventListener = (name, listener) => listeners.set(name, listener);
+  const outbox = new Outbox({ user, outbox: { storage, user: 'label' } }, () => link.send, () => false);
+  outbox.restore();
+  delete globalThis.addEventListener;
+  return Object.assign(outbox, { fire: (name) => listeners.get(name)() });
+}
+
+for (const order of [['pageshow', 'publish'], ['publish', 'pageshow']]) {
+  test(`a page that comes back sends what the next one has left, with ${order.join(' before ')}`, async ({ mock }) => {
+    mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+    const [shard, storage, link] = [new Shard(), storageOf(), {}];
+    const first = openInPage(link, storage, 'ann');
+    first.add('room', 'a');
+    first.fire('pagehide');
+    openInPage({}, storage, 'ann').add('room', 'b');
+
+    order.forEach((step) => (step === 'publish' ? first.add('room', 'c') : first.fire(step)));
+    assert.deepEqual(openInPage({}, storage, 'ann').pending().map(({ data }) => data), ['a', 'b', 'c']);
+    link.send = async (request) => shard.take(request);
+    first.resumeAll();
+    await turn();
+
+    assert.deepEqual([shard.log, first.pending()], [['a', 'b', 'c'], []]);
+  });
+}
+
+test('a page that comes back neither sends nor overwrites the messages of another user', ({ mock }) => {
+  mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const storage = storageOf();
+  const ann = openInPage({}, storage, 'ann');
+  ann.fire('pagehide');
+  openInPage({}, storage, 'bob').add('room', 'by bob');
+
+  ann.fire('pageshow');
+  ann.add('room', 'by ann');
+
+  const pending = [ann, openInPage({}, storage, 'bob')].map((page) => page.pending().map(({ data }) => data));
+  assert.deepEqual(pending, [['by ann'], ['by bob']]);
+});
+
+for (const [code, kept] of [[4, 0], [101, 1], [109, 1], [3_503, 1]]) {
+  test(`closing with error ${code} ${kept ? 'keeps' : 'discards'} the stored messages`, ({ mock }) => {
+    mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+    const storage = storageOf();
+    const outbox = open(undefined, storage);
+    outbox.add('room', 'a');
+
+    outbox.close(new SkeinError(code, 'closed'));
+
+    assert.equal(open(undefined, storage).pending().length, kept);
+  });
+}
+
 test('a restored message waits for the subscription that permits it', async ({ mock }) => {
   mock.timers.enable({ apis: ['setTimeout', 'Date'] });
   const [shard, storage, refusals] = [new Shard(), storageOf(), [{ code: 103 }]];
