@@ -202,6 +202,11 @@ export class Skein {
     return (await this.#awaitConnection([], Date.now() + REQUEST_TIMEOUT_MS)).call(method, copy);
   }
 
+  /** Calls the function `token` now, and continues with its result, for example after the user has gained rights. */
+  renewToken(): void {
+    this.#router.renewToken();
+  }
+
   /** Disconnects, and rejects and forgets the pending messages. Do not call it when the page unloads. */
   close(): void {
     this.#end(new SkeinError(ErrorCode.closed, 'the client is closed'));
@@ -214,7 +219,8 @@ export class Skein {
 
   #sender(channel: string): Send | undefined {
     const connection = this.#feeds.get(channel)?.resuming ? this.#router.connection : this.#connectionFor(channel);
-    return connection && ((request) => this.#request([channel], () => connection.publish(request)));
+    return connection && ((request, isMarker) =>
+      this.#request([channel], () => (isMarker ? connection.publishMarker(request) : connection.publish(request))));
   }
 
   /** A denial is temporary if the permission may come with a channel's next subscribe, or with its next token. */

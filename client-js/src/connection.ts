@@ -1,5 +1,5 @@
 import type { Centrifuge, Options } from 'centrifuge';
-import { Deferred, Semaphore } from './async.js';
+import { Deferred, Semaphore, sleep } from './async.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
 import { Heartbeat, type HeartbeatTiming } from './heartbeat.js';
 import { UPLOAD_MS_PER_BYTE_MAX } from './http-socket.js';
@@ -19,7 +19,11 @@ const UPLOAD_PATIENCE_FACTOR = 4;
 const CALLS_MAX = 200;
 const SUBSCRIBES_MAX = 256;
 const PUBLISH_BYTES_MAX = 224 * 1024;
+/** Read markers of many rooms must leave the other calls free for messages. */
+const MARKERS_MAX = 16;
 const SDK_UNAUTHORIZED = 1;
+/** The SDK's "bad protocol" and the gateway's "stale": a proxy has garbled a frame, or held the first one back. */
+const LINK_FAULTS = [2, 3502];
 
 export interface Route extends Candidate {
   transport: Transport;
@@ -44,8 +48,12 @@ export class Connection {
   node?: string;
   /** How long it took to open: a few round trips. */
   openingMs = 0;
+  /** Whether anything has arrived after the greeting. Some proxies pass nothing more. */
+  proven = false;
   readonly #calls = new Semaphore(CALLS_MAX);
   readonly #publishBytes = new Semaphore(PUBLISH_BYTES_MAX);
+  readonly #markers = new Semaphore(MARKERS_MAX);
+  #greeted = false;
   #reads = 0;
   #unansweredBytes = 0;
   #progressMs = 0;
@@ -65,10 +73,14 @@ export class Connection {
     this.heartbeat = new Heartbeat({ ...timing, patienceMs }, () => this.#ping(), () => listener.suspect(this));
     adapt(this.sdk, {
       greeted: ({ node, skein }) => {
+        this.#greeted = true;
         this.node = node;
         this.user = skein && (skein.user ?? '');
       },
-      received: () => this.heartbeat.received(),
+      received: () => {
+        this.proven = this.#greeted;
+        this.heartbeat.received();
+      },
     });
     this.sdk.on('error', ({ type, error }) => {
       if (type === 'connect' || type === 'transport') {
@@ -76,7 +88,8 @@ export class Connection {
       }
     });
     this.sdk.on('disconnected', ({ code, reason }) => {
-      this.close(new SkeinError(code === SDK_UNAUTHORIZED ? ErrorCode.unauthorized : code, reason));
+      const known = code === SDK_UNAUTHORIZED ? ErrorCode.unauthorized : code;
+      this.close(LINK_FAULTS.includes(code) ? this.#lost(reason) : new SkeinError(known, reason));
     });
     const beganMs = performance.now();
     this.sdk.once('connected', () => {
@@ -95,7 +108,7 @@ export class Connection {
   }
 
   async call<T>(method: string, data: unknown): Promise<T> {
-    const bytes = this.route.transport === 'http_stream' ? sizeOf(data) : 0;
+    const bytes = this.route.transport === 'websocket' ? 0 : sizeOf(data);
     this.#progressMs = this.#unansweredBytes < UPLOAD_BYTES_MIN ? performance.now() : this.#progressMs;
     this.#unansweredBytes += bytes;
     try {
@@ -109,6 +122,24 @@ export class Connection {
   publish<T>(request: object): Promise<T> {
     const bytes = Math.min(sizeOf(request), PUBLISH_BYTES_MAX);
     return this.#publishBytes.run(() => this.call<T>('skein.publish', request), bytes);
+  }
+
+  /** A marker that meets a rate limit keeps its turn during the wait, so that the others do not meet it too. */
+  publishMarker<T>(request: object): Promise<T> {
+    return this.#markers.run(() => this.publish<T>(request).catch(async (failure: unknown) => {
+      const { code, retryAfterMs = 0 } = toError(failure);
+      if (code === ErrorCode.tooManyRequests) {
+        await sleep(Math.min(retryAfterMs, TIMEOUT_MS));
+      }
+      throw failure;
+    }));
+  }
+
+  /** Closes the connection unless it answers a ping. */
+  async prove(): Promise<void> {
+    const timeout = setTimeout(() => this.close(this.#lost('no response after the greeting')), TIMEOUT_MS);
+    await this.#ping();
+    clearTimeout(timeout);
   }
 
   /** Runs a request whose response may be large, or may wait behind one that is. */

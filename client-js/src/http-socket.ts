@@ -25,6 +25,8 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Partial<Response
  * Looks like a WebSocket to the SDK, but receives from one endless HTTP response and sends by POST requests. The SDK's
  * own HTTP transport lets commands overtake each other, hides a frame's progress, and escapes a frame so that one
  * within the size limit can exceed it.
+ *
+ * With `polls`, it receives the same bytes from a series of responses, for a proxy that passes only complete ones.
  */
 export class HttpSocket {
   onopen?: () => void;
@@ -38,12 +40,15 @@ export class HttpSocket {
   #address?: Greeting & { session?: string };
   #opened = false;
   #receivedBytes = 0;
+  /** What has arrived of the next line. */
+  #line = '';
   /** The request in flight. It has a TCP connection of its own, which can go silent while the stream works. */
   #upload?: Upload;
 
   constructor(
     private readonly url: string,
     private readonly fetch: Fetch,
+    private readonly polls = false,
   ) {
     void Promise.resolve().then(() => this.onopen?.());
   }
@@ -67,21 +72,34 @@ export class HttpSocket {
   }
 
   async #receive(connect: string): Promise<void> {
-    const reader = (await this.#post('connection/http_stream', 'application/json', connect)).body?.getReader();
     const decoder = new TextDecoder();
-    let line = '';
-    for (let chunk = await reader?.read(); chunk?.value; chunk = await reader?.read()) {
-      this.#receivedBytes += chunk.value.length;
-      const text = decoder.decode(chunk.value, { stream: true });
-      const end = text.lastIndexOf('\n') + 1;
-      const lines = end > 0 ? line + text.slice(0, end) : '';
-      line = end > 0 ? text.slice(end) : line + text;
-      if (lines) {
-        this.#address ??= (JSON.parse(lines.slice(0, lines.indexOf('\n'))) as { connect?: Greeting }).connect;
-      }
-      this.onmessage?.({ data: lines || PART });
+    const path = this.polls ? 'connection/http_poll' : 'connection/http_stream';
+    await this.#read(await this.#post(path, 'application/json', connect), decoder);
+    while (this.polls && this.#address && !this.#closing.signal.aborted) {
+      await this.#read(await this.#postToSession(`${path}/next`, String(this.#receivedBytes)), decoder);
     }
     this.close();
+  }
+
+  async #read({ body }: Partial<Response>, decoder: TextDecoder): Promise<void> {
+    const reader = body?.getReader();
+    if (!reader) {
+      throw new Error('fetch: no body (expected: a response that is a stream)');
+    }
+    for (let chunk = await reader.read(); chunk.value; chunk = await reader.read()) {
+      this.#receivedBytes += chunk.value.length;
+      this.#deliver(decoder.decode(chunk.value, { stream: true }));
+    }
+  }
+
+  #deliver(text: string): void {
+    const end = text.lastIndexOf('\n') + 1;
+    const lines = end > 0 ? this.#line + text.slice(0, end) : '';
+    this.#line = end > 0 ? text.slice(end) : this.#line + text;
+    if (lines) {
+      this.#address ??= (JSON.parse(lines.slice(0, lines.indexOf('\n'))) as { connect?: Greeting }).connect;
+    }
+    this.onmessage?.({ data: lines || PART });
   }
 
   /** One request at a time keeps the commands in order. */
@@ -139,8 +157,12 @@ export class HttpSocket {
   }
 
   async #emulate(frame: string): Promise<void> {
+    await this.#postToSession('emulation', frame);
+  }
+
+  #postToSession(path: string, data: string): Promise<Partial<Response>> {
     const { node = '', session = '' } = this.#address ?? {};
-    await this.#post('emulation', 'application/octet-stream', protobuf([node, session, frame]));
+    return this.#post(path, 'application/octet-stream', protobuf([node, session, data]));
   }
 
   async #post(path: string, type: string, body: BodyInit): Promise<Partial<Response>> {

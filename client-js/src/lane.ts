@@ -43,7 +43,7 @@ interface Attempt {
   outcome?: Receipt | SkeinError;
 }
 
-export type Send = (request: object) => Promise<WireReceipt>;
+export type Send = (request: object, isMarker: boolean) => Promise<WireReceipt>;
 
 export interface LaneOwner {
   /** Undefined while nothing can be sent to the channel. */
@@ -152,7 +152,8 @@ export class Lane {
       const attempt: Attempt = { entry, bytes: sizeOf(data), pipelined: entry.message !== first };
       bytes += attempt.bytes;
       this.#attempts.push(attempt);
-      void send({ channel, data, change, ...(this.numbered && { producer, sequence, confirmed: first.sequence - 1 }) })
+      const number = this.numbered && { producer, sequence, confirmed: first.sequence - 1 };
+      void send({ channel, data, change, ...number }, !this.numbered)
         .then(toReceipt, toError)
         .then((outcome) => this.#answered(attempt, outcome));
     }

@@ -101,6 +101,9 @@ export class Router implements ConnectionListener, PageListener {
     } else if (error.code === ErrorCode.tokenExpired) {
       this.#tokens?.refused(true);
     } else if (connection === this.connection) {
+      if (!connection.proven) {
+        this.#transports.stalled(connection.route);
+      }
       this.#release();
       this.#regions.failed(connection.route.url);
       this.#failures = Date.now() - this.#connectedMs > STABLE_MS ? 0 : this.#failures;
@@ -129,6 +132,19 @@ export class Router implements ConnectionListener, PageListener {
     void this.#reconnect();
   }
 
+  /** A new connection takes over, because it also subscribes again with the new token's rights. */
+  renewToken(): void {
+    if (this.#tokens && !this.#closing.signal.aborted) {
+      this.#tokens.refused(true);
+      this.#attempt?.aborter.abort();
+      this.#attempt = undefined;
+      this.shown();
+      if (this.connection) {
+        this.#move(this.connection, [this.connection.route]).catch(() => undefined);
+      }
+    }
+  }
+
   /** The application needs a connection. */
   wake(): void {
     if (this.#pausedMs !== undefined) {
@@ -152,7 +168,7 @@ export class Router implements ConnectionListener, PageListener {
   }
 
   #limitStream(connection: Connection): void {
-    if (connection.route.transport === 'http_stream' && !connection.error) {
+    if (connection.route.transport !== 'websocket' && !connection.error) {
       const listener = { need: () => this.#need(connection), pause: () => this.#pause(connection) };
       this.#streams.set(connection, new StreamLimit(connection, listener));
     }
@@ -200,7 +216,8 @@ export class Router implements ConnectionListener, PageListener {
     const { signal } = aborter;
     this.#attempt = { aborter, sinceMs: Date.now() };
     try {
-      await this.#connect(this.#transports.routes(this.#regions.candidates()), signal, () => !this.#isServed());
+      const routes = this.#transports.routes(this.#regions.candidates(), this.connection?.route.transport);
+      await this.#connect(routes, signal, () => !this.#isServed());
     } catch (failure) {
       const unauthorized = failure instanceof UnauthorizedError;
       if (!signal.aborted) {
@@ -226,7 +243,7 @@ export class Router implements ConnectionListener, PageListener {
     }
   }
 
-  /** Leaves a working connection for a better one, if that opens. */
+  /** Leaves a working connection for a better one, if that opens and responds. */
   async #move(from: Connection, routes: Route[]): Promise<void> {
     if (routes.length > 0) {
       await this.#connect(routes, this.#closing.signal, () => from === this.connection);
@@ -236,6 +253,9 @@ export class Router implements ConnectionListener, PageListener {
   async #connect(routes: Route[], signal: AbortSignal, isStillWanted: () => boolean): Promise<void> {
     const { next, subject } = await this.#open(routes, signal);
     this.#limitStream(next);
+    if (this.#isServed() && next.route.transport !== this.connection?.route.transport) {
+      await next.prove();
+    }
     const isWanted = () => !signal.aborted && isStillWanted();
     while (isWanted() && !next.error && this.#mayRecover(next)) {
       await sleep(STANDBY_POLL_MS);
@@ -296,6 +316,9 @@ export class Router implements ConnectionListener, PageListener {
     const previous = this.connection;
     if (previous?.heartbeat.silent) {
       this.#abandonedMs = [Date.now(), ...this.#abandonedMs].slice(0, DOUBLINGS_MAX);
+      if (!previous.proven || previous.route.url === next.route.url) {
+        this.#transports.stalled(previous.route);
+      }
     }
     this.connection = next;
     this.region = next.route.region ?? (next.route.url === previous?.route.url ? this.region : undefined);
@@ -311,8 +334,10 @@ export class Router implements ConnectionListener, PageListener {
           this.listener.changed();
         }
       },
-      measured: (better) =>
-        this.#move(next, better ? this.#transports.routes([better]) : this.#transports.upgrade(next.route)),
+      // Unlike a region that is away, a blocked transport is no reason to look again soon.
+      measured: (better) => (better
+        ? this.#move(next, this.#transports.routes([better]))
+        : this.#move(next, this.#transports.upgrade(next.route)).catch(() => undefined)),
     });
     this.#survey.resume();
     this.listener.changed();

@@ -16,6 +16,8 @@ const report = (event) => stdout.write(`${JSON.stringify(event)}\n`);
 function throughProxy(url) {
   const agent = new HttpsProxyAgent(url, { keepAlive: true });
   return {
+    // The `fetch` below can only measure.
+    transport: 'websocket',
     websocket: class extends WebSocket {
       constructor(address) {
         super(address, { agent: new HttpsProxyAgent(url) });

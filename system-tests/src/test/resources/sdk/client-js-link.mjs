@@ -45,7 +45,7 @@ class Direction {
 /** Its `options` send all of a client's traffic over the link, to the first gateway. */
 export async function openLink(t) {
   const observed = { sessions: [], frames: [], probes: 0, progressReports: 0 };
-  const link = { kbit: Infinity, refusesWebSockets: false, down: false, ...observed };
+  const link = { kbit: Infinity, refusesWebSockets: false, stallsWebSockets: false, buffers: false, down: false, ...observed };
   const sockets = new Set();
   link.upstream = new Direction(link);
   link.downstream = new Direction(link);
@@ -75,14 +75,20 @@ export async function openLink(t) {
         this.on('message', (frame) => (link.progressReports += Number(String(frame) === '+')));
       }
 
+      emit(event, ...values) {
+        const isHeld = event === 'message' && link.stallsWebSockets && !String(values[0]).includes('"connect"');
+        return !isHeld && super.emit(event, ...values);
+      }
+
       send(frame) {
         link.frames.push(frame);
         super.send(frame);
       }
     },
-    fetch(url, init) {
+    async fetch(url, init) {
       link.probes += Number(url.endsWith('/health'));
-      return fetch(routed(url), init);
+      const response = await fetch(routed(url), init);
+      return link.buffers && response.body ? new Response(await response.arrayBuffer(), response) : response;
     },
   };
   return link;

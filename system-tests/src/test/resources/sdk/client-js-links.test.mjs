@@ -29,7 +29,7 @@ async function throughThinLink(t, transport) {
 }
 
 describe('links', { concurrency: true }, () => {
-  for (const transport of ['websocket', 'http_stream']) {
+  for (const transport of ['websocket', 'http_stream', 'http_poll']) {
     test(`a backlog arrives once at 100 kbit/s by ${transport}`, async (t) => {
       const { link, client } = await throughThinLink(t, transport);
       const messages = await follow(client, 'backlog', { after });
@@ -129,25 +129,36 @@ describe('links', { concurrency: true }, () => {
     assert.equal((await client.publish('silent', 2)).serial, 2);
   });
 
-  test('without WebSockets, messages arrive once and in order across lost connections', async (t) => {
-    const link = Object.assign(await openLink(t), { refusesWebSockets: true });
-    const client = connect(t, 'ann', link.options);
-    const messages = await follow(client, 'streamed');
-    // Escaped in JSON, this would exceed the gateway's limit for a request.
-    const sent = ['"'.repeat(30_000), ...Array.from({ length: 200 }, (_, i) => `🎈${i}`)];
-    await Promise.all(sent.map((data) => client.publish('streamed', data).then(({ serial }) => {
-      return serial % 70 === 0 && link.cut();
-    })));
-    await eventually(() => messages.length >= sent.length);
+  test('a WebSocket that stalls after its greeting gives way to HTTP', async (t) => {
+    const link = Object.assign(await openLink(t), { stallsWebSockets: true });
+    const client = connect(t, 'ann', { ...link.options, publishTimeoutMs: 60_000 });
 
-    assert.deepEqual(dataOf(messages), sent);
+    assert.equal((await client.publish('stalled', 1)).serial, 1);
+    assert.deepEqual(dataOf((await client.history('stalled')).messages), [1]);
   });
 
-  test('without WebSockets, a refused token still closes the client', async (t) => {
-    const link = Object.assign(await openLink(t), { refusesWebSockets: true });
+  for (const [name, buffers] of [['WebSockets', false], ['WebSockets and streams', true]]) {
+    test(`without ${name}, messages arrive once and in order across lost connections`, async (t) => {
+      const link = Object.assign(await openLink(t), { refusesWebSockets: true, buffers });
+      const client = connect(t, 'ann', link.options);
+      const channel = `streamed.${buffers}`;
+      const messages = await follow(client, channel);
+      // Escaped in JSON, this would exceed the gateway's limit for a request.
+      const sent = ['"'.repeat(30_000), ...Array.from({ length: 200 }, (_, i) => `🎈${i}`)];
+      await Promise.all(sent.map((data) => client.publish(channel, data).then(({ serial }) => {
+        return serial % 70 === 0 && link.cut();
+      })));
+      await eventually(() => messages.length >= sent.length);
 
-    await assert.rejects(connect(t, 'ann', { ...link.options, token: 'wrong' }).publish('hall', 1), { code: 3_500 });
-  });
+      assert.deepEqual(dataOf(messages), sent);
+    });
+
+    test(`without ${name}, a refused token still closes the client`, async (t) => {
+      const link = Object.assign(await openLink(t), { refusesWebSockets: true, buffers });
+
+      await assert.rejects(connect(t, 'ann', { ...link.options, token: 'wrong' }).publish('hall', 1), { code: 3_500 });
+    });
+  }
 });
 
 // Its burst would delay the responses of the tests above.

@@ -117,6 +117,35 @@ test('StrictMode keeps the stored outbox, and another user gets another client',
   assert.equal(sent(link, '"connect"'), 2);
 });
 
+test('a renewed token keeps the client and its messages, and brings its rights', async (t) => {
+  const [link, { main, shows }] = [Object.assign(await openLink(t), { down: true }), openPage(t)];
+  const clients = new Set();
+  function App({ token, label }) {
+    const client = useClient({ ...link.options, token });
+    clients.add(client);
+    return client && label;
+  }
+  const root = createRoot(main);
+  t.after(() => root.unmount());
+  async function render(label, user, rights) {
+    const token = await signer.connectionToken({ user, id: label, allow: { 'default:*': rights } });
+    root.render(createElement(StrictMode, null, createElement(App, { token, label })));
+    await shows(label);
+    return [...clients].at(-1);
+  }
+
+  const client = await render('first', 'oda', ['publish']);
+  const receipt = client.publish('renewed', 1);
+  assert.equal(await render('renewed', 'oda', ['publish']), client);
+  link.down = false;
+  await receipt;
+  await render('promoted', 'oda', ['publish', 'history']);
+  await eventually(() => client.history('renewed').catch(() => false));
+
+  assert.notEqual(await render('other', 'pia', ['publish']), client);
+  assert.equal(client.status.state, 'closed');
+});
+
 test('the 33rd watch of a user at one gateway is an error, also in the hook', async (t) => {
   const [link, { main, shows }] = [await openLink(t), openPage(t)];
   const device = () => inTeams(t, 'ned', link.options);
