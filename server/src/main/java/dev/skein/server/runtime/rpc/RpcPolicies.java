@@ -63,118 +63,61 @@ public final class RpcPolicies {
 
     // spotless:off
     static final Map<String, RpcPolicy> ROWS = Map.ofEntries(
-            row(
-                    AdminGrpc.getCreateNamespaceMethod(),
-                    admin(PERMISSION_ADMIN).audited("namespace.create").onPeerPort()),
-            row(
-                    AdminGrpc.getAlterNamespaceMethod(),
-                    admin(PERMISSION_ADMIN).audited("namespace.alter").onPeerPort()),
-            row(
-                    AdminGrpc.getDeleteNamespaceMethod(),
-                    admin(PERMISSION_DELETE_NAMESPACE)
-                            .audited("namespace.delete")
-                            .onPeerPort()
-                            .needs(NAMESPACE_DELETION)),
+            row(AdminGrpc.getCreateNamespaceMethod(), admin(PERMISSION_ADMIN).audited("namespace.create").onPeerPort()),
+            row(AdminGrpc.getAlterNamespaceMethod(), admin(PERMISSION_ADMIN).audited("namespace.alter").onPeerPort()),
+            row(AdminGrpc.getDeleteNamespaceMethod(),
+                    admin(PERMISSION_DELETE_NAMESPACE).audited("namespace.delete").onPeerPort().needs(NAMESPACE_DELETION)),
             row(AdminGrpc.getListNamespacesMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
-            row(
-                    AdminGrpc.getStatusMethod(),
-                    admin(PERMISSION_ADMIN, PERMISSION_RECOVER).onPeerPort()),
+            row(AdminGrpc.getStatusMethod(), admin(PERMISSION_ADMIN, PERMISSION_RECOVER).onPeerPort()),
             row(AdminGrpc.getCheckStopMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
             row(AdminGrpc.getDumpReplicaMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
             row(AdminGrpc.getListChannelsMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
-            row(
-                    AdminGrpc.getDrainMethod(),
-                    admin(PERMISSION_ADMIN)
-                            .auditedOnChange("node.drain")
-                            .onPeerPort()
-                            .servedBy(GATEWAY)),
-            row(
-                    AdminGrpc.getRemoveNodeMethod(),
-                    admin(PERMISSION_ADMIN).auditedOnChange("node.remove").onPeerPort()),
-            row(
-                    AdminGrpc.getSnapshotMethod(),
-                    admin(PERMISSION_ADMIN).audited("node.snapshot").onPeerPort()),
-            row(
-                    AdminGrpc.getTransferLeadershipMethod(),
+            row(AdminGrpc.getDrainMethod(),
+                    admin(PERMISSION_ADMIN).auditedOnChange("node.drain").onPeerPort().servedBy(GATEWAY)),
+            row(AdminGrpc.getRemoveNodeMethod(), admin(PERMISSION_ADMIN).auditedOnChange("node.remove").onPeerPort()),
+            row(AdminGrpc.getSnapshotMethod(), admin(PERMISSION_ADMIN).audited("node.snapshot").onPeerPort()),
+            row(AdminGrpc.getTransferLeadershipMethod(),
                     admin(PERMISSION_ADMIN).audited("shard.transfer").onPeerPort()),
-            row(
-                    AdminGrpc.getCreateKeyMethod(),
-                    admin(PERMISSION_ADMIN).audited("key.create").onPeerPort()),
+            row(AdminGrpc.getCreateKeyMethod(), admin(PERMISSION_ADMIN).audited("key.create").onPeerPort()),
             row(AdminGrpc.getListKeysMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
-            row(
-                    AdminGrpc.getRevokeKeyMethod(),
-                    admin(PERMISSION_ADMIN).audited("key.revoke").onPeerPort()),
-            row(
-                    AdminGrpc.getRevokeTokensMethod(),
-                    admin(PERMISSION_ADMIN).audited("token.revoke").onPeerPort()),
+            row(AdminGrpc.getRevokeKeyMethod(), admin(PERMISSION_ADMIN).audited("key.revoke").onPeerPort()),
+            row(AdminGrpc.getRevokeTokensMethod(), admin(PERMISSION_ADMIN).audited("token.revoke").onPeerPort()),
             row(AuditGrpc.getReadAuditMethod(), admin(PERMISSION_AUDIT)),
             row(PlanningGrpc.getPlanMethod(), admin(PERMISSION_ADMIN).needs(PLANNING)),
             row(BalancerGrpc.getGetBalancerMethod(), admin(PERMISSION_ADMIN)),
-            row(
-                    BalancerGrpc.getConfigureBalancerMethod(),
+            row(BalancerGrpc.getConfigureBalancerMethod(),
                     admin(PERMISSION_ADMIN).audited("balancer.configure").needs(BALANCER)),
-            row(
-                    GroupsGrpc.getCreateGroupMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.create").needs(GROUPS)),
+            row(GroupsGrpc.getCreateGroupMethod(), admin(PERMISSION_ADMIN).audited("group.create").needs(GROUPS)),
             row(GroupsGrpc.getListGroupsMethod(), admin(PERMISSION_ADMIN).needs(GROUPS)),
             row(GroupsGrpc.getDescribeGroupMethod(), admin(PERMISSION_ADMIN).needs(GROUPS)),
-            row(
-                    GroupsGrpc.getResetGroupMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.reset").needs(GROUPS)),
-            row(
-                    GroupsGrpc.getPauseGroupMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.pause").needs(GROUPS)),
-            row(
-                    GroupsGrpc.getResumeGroupMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.resume").needs(GROUPS)),
-            row(
-                    GroupsGrpc.getUpdateWebhookMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.update").needs(GROUPS)),
-            row(
-                    GroupsGrpc.getUpdateGroupMethod(),
+            row(GroupsGrpc.getResetGroupMethod(), admin(PERMISSION_ADMIN).audited("group.reset").needs(GROUPS)),
+            row(GroupsGrpc.getPauseGroupMethod(), admin(PERMISSION_ADMIN).audited("group.pause").needs(GROUPS)),
+            row(GroupsGrpc.getResumeGroupMethod(), admin(PERMISSION_ADMIN).audited("group.resume").needs(GROUPS)),
+            row(GroupsGrpc.getUpdateWebhookMethod(), admin(PERMISSION_ADMIN).audited("group.update").needs(GROUPS)),
+            row(GroupsGrpc.getUpdateGroupMethod(),
                     admin(PERMISSION_ADMIN).audited("group.update").needs(GROUP_SETTINGS)),
-            row(
-                    GroupsGrpc.getRetryMessagesMethod(),
+            row(GroupsGrpc.getRetryMessagesMethod(),
                     admin(PERMISSION_ADMIN).audited("group.retry").needs(GROUP_RETRIES)),
-            row(
-                    GroupsGrpc.getSkipMessageMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.skip").needs(GROUP_RETRIES)),
-            row(
-                    GroupsGrpc.getDeleteGroupMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.delete").needs(GROUPS)),
-            row(
-                    BackupGrpc.getBeginBackupMethod(),
-                    admin(PERMISSION_BACKUP).audited("backup.create").needs(BACKUPS)),
+            row(GroupsGrpc.getSkipMessageMethod(), admin(PERMISSION_ADMIN).audited("group.skip").needs(GROUP_RETRIES)),
+            row(GroupsGrpc.getDeleteGroupMethod(), admin(PERMISSION_ADMIN).audited("group.delete").needs(GROUPS)),
+            row(BackupGrpc.getBeginBackupMethod(), admin(PERMISSION_BACKUP).audited("backup.create").needs(BACKUPS)),
             row(BackupGrpc.getRecordBackupMethod(), admin(PERMISSION_BACKUP).needs(BACKUPS)),
             row(BackupGrpc.getExportMethod(), admin(PERMISSION_BACKUP).needs(BACKUPS)),
-            row(
-                    BackupGrpc.getExportKeysMethod(),
-                    admin(PERMISSION_BACKUP).audited("backup.keys").needs(BACKUPS)),
-            row(
-                    BackupGrpc.getBeginRestoreMethod(),
-                    admin(PERMISSION_RESTORE).audited("restore.begin").needs(BACKUPS)),
+            row(BackupGrpc.getExportKeysMethod(), admin(PERMISSION_BACKUP).audited("backup.keys").needs(BACKUPS)),
+            row(BackupGrpc.getBeginRestoreMethod(), admin(PERMISSION_RESTORE).audited("restore.begin").needs(BACKUPS)),
             row(BackupGrpc.getImportMethod(), admin(PERMISSION_RESTORE).needs(BACKUPS)),
-            row(
-                    BackupGrpc.getFinishRestoreMethod(),
+            row(BackupGrpc.getFinishRestoreMethod(),
                     admin(PERMISSION_RESTORE).audited("restore.finish").needs(BACKUPS)),
-            row(
-                    BackupGrpc.getImportKeysMethod(),
-                    admin(PERMISSION_RESTORE).audited("restore.keys").needs(BACKUPS)),
+            row(BackupGrpc.getImportKeysMethod(), admin(PERMISSION_RESTORE).audited("restore.keys").needs(BACKUPS)),
             row(DeletionGrpc.getDeleteMessagesMethod(), admin(PERMISSION_DELETE).audited("channel.delete")),
-            row(
-                    ErasureGrpc.getEraseMethod(),
-                    admin(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE).needs(ERASURE)),
+            row(ErasureGrpc.getEraseMethod(), admin(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE).needs(ERASURE)),
             // It audits those of its many steps that change something.
             row(ErasureGrpc.getEraseUserMethod(), admin(PERMISSION_ADMIN).needs(USER_ERASURE)),
             row(TopologyGrpc.getListRegionsMethod(), admin(PERMISSION_ADMIN)),
-            row(
-                    TopologyGrpc.getAddRegionMethod(),
-                    admin(PERMISSION_ADMIN).audited("region.add").needs(TOPOLOGY)),
-            row(
-                    TopologyGrpc.getRemoveRegionMethod(),
+            row(TopologyGrpc.getAddRegionMethod(), admin(PERMISSION_ADMIN).audited("region.add").needs(TOPOLOGY)),
+            row(TopologyGrpc.getRemoveRegionMethod(),
                     admin(PERMISSION_ADMIN).auditedOnChange("region.remove").needs(TOPOLOGY)),
-            row(
-                    TopologyGrpc.getCancelNodeRemovalMethod(),
+            row(TopologyGrpc.getCancelNodeRemovalMethod(),
                     admin(PERMISSION_ADMIN).audited("node.keep").needs(TOPOLOGY)),
             row(RecoveryGrpc.getRecoverMethod(), admin(PERMISSION_RECOVER).audited("cluster.recover")),
 
