@@ -356,6 +356,10 @@ components:
         application/json: {schema: {$ref: "#/components/schemas/Error"}}
   schemas:
     Empty: {type: object, properties: {}}
+    ApiCommand:
+      type: object
+      description: One request of a batch, under the name of its method.
+      properties: {}
     BatchReply:
       type: object
       description: Either the result, under the name of its method, or an error.

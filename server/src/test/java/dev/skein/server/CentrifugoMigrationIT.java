@@ -122,7 +122,7 @@ class CentrifugoMigrationIT {
 
             assertTrue(subscribe(user, "$chat:club", token("{'sub':'7','channel':'$chat:club'}"))
                     .has("subscribe"));
-            EdgeHttpCall.post(edge(), "/api/publish", request, "X-API-Key", API_KEY);
+            EdgeHttpCall.post(edge(), "/api/publish", "{\"channel\":\"$chat:club\",\"data\":1}", "X-API-Key", API_KEY);
 
             assertEquals(
                     "$chat:club",

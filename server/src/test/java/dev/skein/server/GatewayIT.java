@@ -278,7 +278,12 @@ class GatewayIT {
     void deeplyNestedJsonIsRefusedWithTheLimit() {
         String deep = "[".repeat(20_000) + "]".repeat(20_000);
         for (String path : List.of("/api", "/api/publish", "/api/batch", "/emulation")) {
-            HttpResponse<String> response = post(path, "{\"params\":" + deep + "}");
+            String body = switch (path) {
+                case "/api/publish" -> "{\"data\":" + deep + "}";
+                case "/api/batch" -> "{\"commands\":[{\"publish\":" + deep + "}]}";
+                default -> "{\"params\":" + deep + "}";
+            };
+            HttpResponse<String> response = post(path, body);
             assertEquals(400, response.statusCode());
             assertTrue(response.body().endsWith("JSON nested deeper than 128 levels"), response::body);
         }

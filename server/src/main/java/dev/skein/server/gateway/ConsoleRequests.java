@@ -6,6 +6,7 @@ import dev.skein.server.gateway.console.api.LiveTail;
 import dev.skein.server.gateway.console.api.Operator;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.gateway.http.HttpStatuses;
 import dev.skein.server.peer.Reply;
 import dev.skein.wire.Errors;
 import io.netty.buffer.ByteBufUtil;
@@ -53,16 +54,7 @@ final class ConsoleRequests {
     }
 
     private static ConsoleReply refused(Error error) {
-        HttpResponseStatus status = switch (Errors.grpcCode(error.getReason())) {
-            case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
-            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
-            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
-            case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
-            case FAILED_PRECONDITION, ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
-            case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-            default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-        };
-        return new ConsoleReply(status, text(error));
+        return new ConsoleReply(HttpStatuses.of(error.getReason()), text(error));
     }
 
     /** A live tail as server-sent events. */

@@ -16,6 +16,14 @@ sealed interface ApiAnswer {
     /** It can't be. */
     record Refused(Error error) implements ApiAnswer {}
 
+    /** As a member of a JSON object: a result under this name, or an {@code error}. */
+    default String field(String resultName) {
+        return switch (this) {
+            case Result(Message result) -> "\"" + resultName + "\":" + text(result);
+            case Refused(Error error) -> "\"error\":" + text(written(error));
+        };
+    }
+
     static CompletableFuture<ApiAnswer> refused(Error error) {
         return CompletableFuture.completedFuture(new Refused(error));
     }

@@ -11,8 +11,10 @@ import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.runtime.JsonText;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Parses the body of {@code POST /api}: one or more JSON objects, each with {@code method}, {@code params} and an
@@ -37,6 +39,7 @@ public final class ApiCommands {
 
     private static final long ID_MAX = 0xFFFF_FFFFL;
     private static final ByteString NO_PARAMS = ByteString.copyFromUtf8("{}");
+    private static final ByteString EMPTY_ARRAY = ByteString.copyFromUtf8("[]");
 
     private ApiCommands() {}
 
@@ -72,7 +75,7 @@ public final class ApiCommands {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
             throw new IOException("not a JSON object (expected: objects with method and params, one per line)");
         }
-        String ignored = null;
+        Set<String> given = new HashSet<>();
         long id = 0;
         String method = NUMBERED.get(0);
         ByteString params = NO_PARAMS;
@@ -84,18 +87,21 @@ public final class ApiCommands {
             switch (name) {
                 case "id" -> id = id(parser);
                 case "method" -> method = method(parser);
-                case "params" -> params = JsonFields.raw(parser, body);
-                default -> {
-                    ignored = name;
-                    parser.skipChildren();
-                }
+                case "params" -> params = params(parser, body);
+                default ->
+                    throw new IOException(Checks.text("field", Printable.excerpt(name), "only id, method, params"));
+            }
+            if (!given.add(name)) {
+                throw new IOException(Checks.text(name, "given twice", "once"));
             }
         }
-        if (ignored != null && DestructiveCalls.isDestructive(method)) {
-            throw new IOException(Checks.text("field", Printable.excerpt(ignored), "only id, method, params"));
-        }
-        // Centrifugo ignores the params of info, and PHP writes an empty map as [].
-        return new Command(id, method, method.equals("info") ? NO_PARAMS : params);
+        return new Command(id, method, params);
+    }
+
+    /** The request at the parser's present token. PHP writes an empty map as {@code []}. */
+    static ByteString params(JsonParser parser, byte[] body) throws IOException {
+        ByteString params = JsonFields.raw(parser, body);
+        return params.equals(EMPTY_ARRAY) ? NO_PARAMS : params;
     }
 
     private static long id(JsonParser parser) throws IOException {

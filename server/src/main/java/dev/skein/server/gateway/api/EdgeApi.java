@@ -2,9 +2,7 @@ package dev.skein.server.gateway.api;
 
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
-import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.EraseUserRequest;
-import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDeleteRequest;
@@ -31,6 +29,8 @@ import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.Usage;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.http.HttpStatuses;
+import dev.skein.server.gateway.http.Targets;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -54,6 +54,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * What applications' servers may ask for, by HTTP: {@code POST /api/METHOD} with an API key. There only where access is controlled: without
@@ -72,12 +73,10 @@ public final class EdgeApi {
 
     private final EdgeParts parts;
     private final Map<String, Method> methods = new HashMap<>();
-    private final ApiBatch batch;
     private final AtomicInteger unanswered = new AtomicInteger();
 
     public EdgeApi(EdgeSessions sessions, UserAdmin userAdmin) {
         this.parts = sessions.parts();
-        this.batch = new ApiBatch(parts.loops(), this::call);
         ApiMethods api = new ApiMethods(sessions, Codecs.JSON);
         method("publish", ApiPublishRequest.getDefaultInstance(), api::publish);
         method("broadcast", ApiBroadcastRequest.getDefaultInstance(), api::broadcast);
@@ -199,23 +198,15 @@ public final class EdgeApi {
         // Some editors save a request file with a byte order mark.
         byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;
         try {
-            checkQuery(target);
+            String stray = Targets.stray(target, List.of("api_key"));
+            if (stray != null) {
+                throw new BadFrameException(stray);
+            }
             return dispatch(target.path(), caller, text, byStatus)
                     .whenComplete((answer, none) -> unanswered.decrementAndGet());
         } catch (BadFrameException malformed) {
             unanswered.decrementAndGet();
             return plain(HttpResponseStatus.BAD_REQUEST, "malformed: " + malformed.getMessage());
-        }
-    }
-
-    private static void checkQuery(QueryStringDecoder target) throws BadFrameException {
-        if (!DestructiveCalls.isDestructive(method(target.path()))) {
-            return;
-        }
-        for (String name : target.parameters().keySet()) {
-            if (!name.equals("api_key")) {
-                throw new BadFrameException(Checks.text("query parameter", Printable.excerpt(name), "only api_key"));
-            }
         }
     }
 
@@ -227,7 +218,8 @@ public final class EdgeApi {
         String method = method(path);
         byte[] text = body.length == 0 ? NOTHING : body;
         return method.equals(BATCH)
-                ? batch.ask(caller, (ApiBatchRequest) read(text, ApiBatchRequest.getDefaultInstance()))
+                ? ApiBatch.parse(text)
+                        .run(command -> prepare(caller, command), parts.loops().here(0))
                 : call(method, caller, read(text, methodOf(method).request()))
                         .thenApply(answer -> answered(answer, byStatus));
     }
@@ -240,21 +232,27 @@ public final class EdgeApi {
         for (ApiCommands.Command command : commands) {
             String id = command.id() == 0 ? "" : "\"id\":" + command.id() + ",";
             done = done.thenComposeAsync(previous -> call(caller, command), loop::execute)
-                    .thenAccept(answer -> lines.add("{" + id + field(answer) + "}"));
+                    .thenAccept(answer -> lines.add("{" + id + answer.field("result") + "}"));
         }
         return done.thenApply(all -> new ApiResponse(HttpResponseStatus.OK, lines.toString()));
     }
 
     private CompletableFuture<ApiAnswer> call(Caller caller, ApiCommands.Command command) {
-        Method method = methods.get(command.method());
-        if (method == null) {
-            return ApiAnswer.refused(Refusal.METHOD_NOT_FOUND.error(unknown(command.method())));
-        }
         try {
-            return call(command.method(), caller, read(command.params().toByteArray(), method.request()));
+            return prepare(caller, command).get();
         } catch (BadFrameException malformed) {
             return ApiAnswer.badRequest("params: " + malformed.getMessage());
         }
+    }
+
+    private Supplier<CompletableFuture<ApiAnswer>> prepare(Caller caller, ApiCommands.Command command)
+            throws BadFrameException {
+        Method method = methods.get(command.method());
+        if (method == null) {
+            return () -> ApiAnswer.refused(Refusal.METHOD_NOT_FOUND.error(unknown(command.method())));
+        }
+        Message request = read(command.params().toByteArray(), method.request());
+        return () -> call(command.method(), caller, request);
     }
 
     private static CompletableFuture<ApiResponse> plain(HttpResponseStatus status, String text) {
@@ -263,33 +261,17 @@ public final class EdgeApi {
 
     private static ApiResponse answered(ApiAnswer answer, boolean byStatus) {
         return byStatus && answer instanceof ApiAnswer.Refused refused
-                ? new ApiResponse(status(refused.error().getCode()), ApiAnswer.text(ApiAnswer.written(refused.error())))
-                : new ApiResponse(HttpResponseStatus.OK, "{" + field(answer) + "}");
-    }
-
-    private static String field(ApiAnswer answer) {
-        return answer instanceof ApiAnswer.Result done
-                ? "\"result\":" + ApiAnswer.text(done.result())
-                : "\"error\":" + ApiAnswer.text(ApiAnswer.written(((ApiAnswer.Refused) answer).error()));
-    }
-
-    private static HttpResponseStatus status(int code) {
-        return switch (code) {
-            case 102, 104, 192 -> HttpResponseStatus.NOT_FOUND;
-            case 194 -> HttpResponseStatus.CONFLICT;
-            case 101, 103, 193 -> HttpResponseStatus.FORBIDDEN;
-            case 106, 107, 108, 195 -> HttpResponseStatus.BAD_REQUEST;
-            case 111 -> HttpResponseStatus.TOO_MANY_REQUESTS;
-            case 112 -> HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE;
-            default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
-        };
+                ? new ApiResponse(
+                        HttpStatuses.of(Refusal.reasonOf(refused.error())),
+                        ApiAnswer.text(ApiAnswer.written(refused.error())))
+                : new ApiResponse(HttpResponseStatus.OK, "{" + answer.field("result") + "}");
     }
 
     // ---- methods
 
     private static Message read(byte[] text, Message empty) throws BadFrameException {
         Message.Builder request = empty.newBuilderForType();
-        Codecs.JSON.read(text, request, new DestructiveCalls());
+        Codecs.JSON.read(text, request);
         return request.build();
     }
 

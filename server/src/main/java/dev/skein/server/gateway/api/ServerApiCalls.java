@@ -26,6 +26,7 @@ import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.server.access.Caller;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.KnownFields;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.runtime.loop.Loop;
@@ -135,7 +136,7 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
             Loop loop = loops.here(request.hashCode());
             // Composed, so that a call that throws is answered, too.
             loop.execute(() -> CompletableFuture.completedFuture(methods.get())
-                    .thenCompose(api -> DestructiveCalls.refusal(request)
+                    .thenCompose(api -> KnownFields.refusal(request)
                             .map(ApiAnswer::badRequest)
                             .orElseGet(() -> method.call(api, caller, request)))
                     .exceptionally(failure -> new ApiAnswer.Refused(Refusal.INTERNAL.error(failure.toString())))

@@ -1,8 +1,10 @@
 package dev.skein.server.gateway.feed;
 
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.gateway.http.HttpStatuses;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.wire.Errors;
 import io.netty.buffer.Unpooled;
@@ -92,14 +94,10 @@ public final class EventResponse {
         return stream;
     }
 
+    /** A feed resumes by asking again, so what is over after a resume, or after a restore, must not be a 4xx. */
     static HttpResponseStatus status(Error error) {
-        return switch (Refusal.of(error.getReason())) {
-            case BAD_REQUEST -> HttpResponseStatus.BAD_REQUEST;
-            case UNAUTHORIZED, TOKEN_EXPIRED -> HttpResponseStatus.UNAUTHORIZED;
-            case PERMISSION_DENIED, NOT_PARTICIPANT -> HttpResponseStatus.FORBIDDEN;
-            case UNKNOWN_CHANNEL -> HttpResponseStatus.NOT_FOUND;
-            case TOO_MANY_REQUESTS, LIMIT_EXCEEDED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-            default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-        };
+        boolean passes = Refusal.of(error.getReason()) == Refusal.INTERNAL
+                || Errors.retryClass(error.getReason()) == RetryClass.RETRY_CLASS_AFTER_RESUME;
+        return passes ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpStatuses.of(error.getReason());
     }
 }

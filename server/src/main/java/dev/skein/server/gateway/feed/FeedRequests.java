@@ -19,6 +19,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class FeedRequests {
 
     private static final String LAST_EVENT_ID = "Last-Event-ID";
+    private static final List<String> OF_POLL = List.of("channel", "after", "token");
+    private static final List<String> OF_EVENTS = List.of("channel", "after", "token", "envelope");
 
     private final EdgeSessions sessions;
 
@@ -51,6 +54,9 @@ public final class FeedRequests {
 
     /** A response without an end; from where the client was when its connection broke. */
     public void events(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
+        if (refusedStray(context, request, target, OF_EVENTS)) {
+            return;
+        }
         Optional<String> after = Optional.ofNullable(request.headers().get(LAST_EVENT_ID))
                 .filter(id -> !id.isEmpty())
                 .or(() -> Targets.text(target, "after"));
@@ -71,6 +77,9 @@ public final class FeedRequests {
 
     /** One answer, as soon as there is something. */
     public void poll(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
+        if (refusedStray(context, request, target, OF_POLL)) {
+            return;
+        }
         checked(
                 context,
                 request,
@@ -82,6 +91,15 @@ public final class FeedRequests {
                         EventResponse.status(refusal),
                         Errors.shortName(refusal.getReason()) + ": " + refusal.getText()),
                 (channel, position) -> poll(context, request, channel, position));
+    }
+
+    private static boolean refusedStray(
+            ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target, List<String> known) {
+        String stray = Targets.stray(target, known);
+        if (stray != null) {
+            Answers.badRequest(context, request, stray);
+        }
+        return stray != null;
     }
 
     /** Creates a feed that is not open yet. */

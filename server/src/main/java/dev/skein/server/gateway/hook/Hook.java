@@ -41,7 +41,6 @@ public final class Hook {
 
     private static final Logger log = LoggerFactory.getLogger(Hook.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long IGNORED_LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private enum Label {
         APPROVED,
@@ -61,7 +60,6 @@ public final class Hook {
     private final Timer latency;
     private final Counter pending;
     private final AtomicLong nextLogNanos;
-    private final AtomicLong nextIgnoredLogNanos;
 
     // Guarded by this.
     private final FairQueue<Call> waiting;
@@ -89,7 +87,6 @@ public final class Hook {
         latency = metrics.timer("edge.hook.latency{event=" + event + "}");
         pending = metrics.counter("edge.hook.pending{event=" + event + "}");
         nextLogNanos = new AtomicLong(time.nanoTime());
-        nextIgnoredLogNanos = new AtomicLong(time.nanoTime());
     }
 
     public HookConfig config() {
@@ -207,10 +204,9 @@ public final class Hook {
             String limit = Sizes.format(HookLimits.RESPONSE_BYTES_MAX);
             failed(call, Label.FAILED, "response: too large (expected: at most " + limit + ")");
         } else {
-            ResponseFields fields = new ResponseFields(config.event());
             HookOutcome outcome;
             try {
-                outcome = HookResponses.read(response.body(), fields);
+                outcome = HookResponses.read(response.body(), config.event());
             } catch (IllegalArgumentException invalid) {
                 failed(
                         call,
@@ -218,7 +214,6 @@ public final class Hook {
                         "invalid response: " + Printable.escape(String.valueOf(invalid.getMessage())));
                 return;
             }
-            warnOfIgnored(fields);
             finish(call, outcome instanceof HookOutcome.Approved ? Label.APPROVED : Label.REFUSED, outcome);
         }
     }
@@ -244,20 +239,10 @@ public final class Hook {
     }
 
     private void warn(String cause) {
-        if (isDue(nextLogNanos, LOG_INTERVAL_NANOS)) {
+        long now = time.nanoTime();
+        long due = nextLogNanos.get();
+        if (now - due >= 0 && nextLogNanos.compareAndSet(due, now + LOG_INTERVAL_NANOS)) {
             log.warn("{}: {}; logged at most every 10 s", config, cause);
         }
-    }
-
-    private void warnOfIgnored(ResponseFields fields) {
-        if (!fields.ignored().isEmpty() && isDue(nextIgnoredLogNanos, IGNORED_LOG_INTERVAL_NANOS)) {
-            log.warn("{}: ignored in the response: {}; logged at most once a minute", config, fields.ignored());
-        }
-    }
-
-    private boolean isDue(AtomicLong nextNanos, long intervalNanos) {
-        long now = time.nanoTime();
-        long due = nextNanos.get();
-        return now - due >= 0 && nextNanos.compareAndSet(due, now + intervalNanos);
     }
 }

@@ -10,9 +10,11 @@ import dev.skein.proto.edge.v1.HookResponse;
 import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.server.access.jwt.TokenTimes;
 import dev.skein.server.config.HookConfig;
+import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.protocol.KnownFields;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.runtime.JsonText;
 import java.util.Arrays;
@@ -30,12 +32,12 @@ final class HookResponses {
      *
      * @throws IllegalArgumentException if the body is invalid; the message never quotes a payload
      */
-    static HookOutcome read(byte[] body, ResponseFields fields) {
+    static HookOutcome read(byte[] body, Event event) {
         // PHP and .NET backends often send a byte order mark.
         byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;
         HookResponse.Builder response = HookResponse.newBuilder();
         try {
-            Codecs.JSON.read(text, response, fields);
+            Codecs.JSON.read(text, response, KnownFields.IN_ANY_CASE);
         } catch (BadFrameException malformed) {
             throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }
@@ -46,7 +48,7 @@ final class HookResponses {
             check(response.getError().getCode() != 0, "error.code", 0, "a code, such as one from 400 to 1999");
             return new HookOutcome.Refused(response.getError());
         }
-        fields.check(response.getResult());
+        ResponseFields.check(event, response.getResult());
         return new HookOutcome.Approved(checked(response.getResult()), response.hasResult());
     }
 
@@ -82,7 +84,6 @@ final class HookResponses {
         checkSize("user", result.getUserBytes(), HookLimits.USER_BYTES_MAX);
         checkSize("idempotency_key", result.getIdempotencyKeyBytes(), Limits.MESSAGE_ID_BYTES_MAX);
         checkSize("key", result.getKeyBytes(), Limits.MESSAGE_KEY_BYTES_MAX);
-        check(result.getVersion() == 0, "version", result.getVersion(), "none; it is not supported");
         check(
                 result.getTagsMap().keySet().stream().noneMatch(tag -> tag.startsWith(PublishCheck.RESERVED_HEADERS)),
                 "tags",

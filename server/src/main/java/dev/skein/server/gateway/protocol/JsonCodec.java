@@ -43,7 +43,7 @@ public final class JsonCodec implements Codec {
                     throw new BadFrameException("a command that is not a JSON object");
                 }
                 Command.Builder command = Command.newBuilder();
-                JsonFields.read(parser, frame, command, JsonFields.EXACT_NAMES);
+                JsonFields.read(parser, frame, command, JsonFields.SKIP_UNKNOWN);
                 commands.add(command.build());
             }
         } catch (IOException | RuntimeException malformed) {
@@ -88,10 +88,10 @@ public final class JsonCodec implements Codec {
     /**
      * One message, of any type.
      *
-     * @throws BadFrameException when it can't be read, or isn't all that there is
+     * @throws BadFrameException when it can't be read, has an unknown field, or isn't all that there is
      */
     public void read(byte[] text, Message.Builder into) throws BadFrameException {
-        read(text, into, JsonFields.EXACT_NAMES);
+        read(text, into, KnownFields.EXACT);
     }
 
     /** The same with another rule for the names of fields. */

@@ -11,8 +11,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
-import dev.skein.core.Checks;
-import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiChannel;
 import dev.skein.proto.edge.v1.ApiChannelsResult;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol's messages as JSON objects: fields by their names, bytes as the JSON values that they are, whole numbers of any size as
- * numbers, unknown fields ignored, fields of their default left out but for those that clients compare with.
+ * numbers, fields of their default left out but for those that clients compare with.
  */
 public final class JsonFields {
 
@@ -56,14 +54,18 @@ public final class JsonFields {
             .map(FieldDescriptor::getFullName)
             .collect(Collectors.toUnmodifiableSet());
 
-    static final Names EXACT_NAMES =
-            (into, name, isNull) -> into.getDescriptorForType().findFieldByName(name);
+    /**
+     * Skips unknown fields. Only for the commands of Centrifugo's client protocol, where a newer SDK offers a feature
+     * by a new field and learns from the reply whether it got it. Everything else is read with {@link KnownFields}.
+     */
+    public static final Names SKIP_UNKNOWN =
+            (into, name, value) -> into.getDescriptorForType().findFieldByName(name);
 
     /** Finds the field that a member of an object stands for. */
     public interface Names {
-        /** Returns null to skip the member. {@code isNull} says whether its value is JSON's null. */
+        /** Returns null to skip the member. {@code value} is the first token of its value. */
         @Nullable
-        FieldDescriptor find(MessageOrBuilder into, String name, boolean isNull);
+        FieldDescriptor find(MessageOrBuilder into, String name, JsonToken value);
     }
 
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -93,7 +95,7 @@ public final class JsonFields {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             JsonToken value = parser.nextToken();
-            FieldDescriptor field = names.find(into, name, value == JsonToken.VALUE_NULL);
+            FieldDescriptor field = names.find(into, name, value);
             if (field == null || value == JsonToken.VALUE_NULL && !isBytes(field)) {
                 parser.skipChildren();
             } else if (field.isMapField()) {
@@ -283,11 +285,5 @@ public final class JsonFields {
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(name + ": malformed (expected: base64)", malformed);
         }
-    }
-
-    /** The error text for a field that a message does not have. */
-    public static String unknown(String name, Descriptor type) {
-        String known = type.getFields().stream().map(FieldDescriptor::getName).collect(Collectors.joining(", "));
-        return Checks.text("field", Printable.excerpt(name), "only " + known);
     }
 }

@@ -36,7 +36,7 @@ final class PushCodec implements Codec {
     @Override
     public List<Command> decode(byte[] frame) throws BadFrameException {
         ConnectRequest.Builder connect = ConnectRequest.newBuilder();
-        json.read(frame, connect);
+        json.read(frame, connect, JsonFields.SKIP_UNKNOWN);
         return List.of(
                 Command.newBuilder().setId(CONNECT_ID).setConnect(connect).build());
     }

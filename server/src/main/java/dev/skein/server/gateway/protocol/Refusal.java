@@ -2,41 +2,48 @@ package dev.skein.server.gateway.protocol;
 
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.error.v1.RetryClass;
+import dev.skein.wire.Errors;
+import java.util.stream.Stream;
 
 /** Codes of refused commands; their numbers are the protocol's. */
 public enum Refusal {
-    INTERNAL(100, true, "internal server error"),
-    UNAUTHORIZED(101, false, "unauthorized"),
-    UNKNOWN_CHANNEL(102, false, "unknown channel"),
-    PERMISSION_DENIED(103, false, "permission denied"),
-    METHOD_NOT_FOUND(104, false, "method not found"),
-    ALREADY_SUBSCRIBED(105, false, "already subscribed"),
-    LIMIT_EXCEEDED(106, false, "limit exceeded"),
-    BAD_REQUEST(107, false, "bad request"),
-    NOT_AVAILABLE(108, false, "not available"),
-    TOKEN_EXPIRED(109, false, "token expired"),
-    EXPIRED(110, false, "expired"),
-    TOO_MANY_REQUESTS(111, true, "too many requests"),
-    UNRECOVERABLE_POSITION(112, false, "unrecoverable position"),
-    OUT_OF_SEQUENCE(190, false, "out of sequence"),
-    SEQUENCE_USED(191, false, "sequence used"),
-    TARGET_NOT_FOUND(192, false, "target not found"),
-    NOT_AUTHOR(193, false, "not the author"),
-    VERSION_CONFLICT(194, false, "version conflict"),
-    TOO_MANY_CHANGES(195, false, "too many changes"),
-    SLOW_MODE(196, false, "slow mode"),
-    NOT_PARTICIPANT(197, false, "not a participant"),
-    MUTED(198, false, "muted"),
-    ROOM_CONFLICT(199, false, "room conflict");
+    INTERNAL(100, true, "internal server error", Reason.REASON_INTERNAL),
+    UNAUTHORIZED(101, false, "unauthorized", Reason.REASON_UNAUTHENTICATED),
+    UNKNOWN_CHANNEL(102, false, "unknown channel", Reason.REASON_UNKNOWN_NAMESPACE),
+    PERMISSION_DENIED(103, false, "permission denied", Reason.REASON_PERMISSION_DENIED),
+    METHOD_NOT_FOUND(104, false, "method not found", Reason.REASON_NOT_FOUND),
+    ALREADY_SUBSCRIBED(105, false, "already subscribed", Reason.REASON_ALREADY_EXISTS),
+    LIMIT_EXCEEDED(106, false, "limit exceeded", Reason.REASON_ROOM_LIMIT),
+    BAD_REQUEST(107, false, "bad request", Reason.REASON_INVALID_ARGUMENT),
+    NOT_AVAILABLE(108, false, "not available", Reason.REASON_CHANGES_OFF),
+    TOKEN_EXPIRED(109, false, "token expired", Reason.REASON_CREDENTIAL_EXPIRED),
+    EXPIRED(110, false, "expired", Reason.REASON_CREDENTIAL_EXPIRED),
+    TOO_MANY_REQUESTS(111, true, "too many requests", Reason.REASON_OVERLOADED),
+    UNRECOVERABLE_POSITION(112, false, "unrecoverable position", Reason.REASON_POSITION_LOST),
+    OUT_OF_SEQUENCE(190, false, "out of sequence", Reason.REASON_SEQUENCE_GAP),
+    SEQUENCE_USED(191, false, "sequence used", Reason.REASON_SEQUENCE_REUSED),
+    TARGET_NOT_FOUND(192, false, "target not found", Reason.REASON_TARGET_NOT_FOUND),
+    NOT_AUTHOR(193, false, "not the author", Reason.REASON_NOT_AUTHOR),
+    VERSION_CONFLICT(194, false, "version conflict", Reason.REASON_VERSION_CONFLICT),
+    TOO_MANY_CHANGES(195, false, "too many changes", Reason.REASON_TOO_MANY_CHANGES),
+    SLOW_MODE(196, false, "slow mode", Reason.REASON_SLOW_MODE),
+    NOT_PARTICIPANT(197, false, "not a participant", Reason.REASON_NOT_PARTICIPANT),
+    MUTED(198, false, "muted", Reason.REASON_MUTED),
+    ROOM_CONFLICT(199, false, "room conflict", Reason.REASON_ROOM_CONFLICT);
 
     private final int code;
     private final boolean temporary;
     private final String text;
 
-    Refusal(int code, boolean temporary, String text) {
+    /** Of the reasons that share this code, the one that stands for it in the error catalogue. */
+    private final Reason reason;
+
+    Refusal(int code, boolean temporary, String text, Reason reason) {
         this.code = code;
         this.temporary = temporary;
         this.text = text;
+        this.reason = reason;
     }
 
     /** As it is sent, in the protocol's words. */
@@ -51,6 +58,15 @@ public enum Refusal {
                 .setMessage(message)
                 .setTemporary(temporary)
                 .build();
+    }
+
+    /** The catalogue's reason for an error that the gateway has made. */
+    public static Reason reasonOf(Error error) {
+        return Stream.of(values())
+                .filter(refusal -> refusal.code == error.getCode())
+                .findFirst()
+                .orElse(INTERNAL)
+                .reason;
     }
 
     /** What a refusal of the service is here. */
@@ -87,7 +103,14 @@ public enum Refusal {
             case REASON_NOT_PARTICIPANT -> NOT_PARTICIPANT;
             case REASON_MUTED -> MUTED;
             case REASON_ROOM_CONFLICT -> ROOM_CONFLICT;
-            default -> INTERNAL;
+            // The catalogue advises no retry, but the client is not at fault, and an SDK would give up for good.
+            case REASON_UNSPECIFIED,
+                    REASON_NAMESPACE_RESTORING,
+                    REASON_PROTOCOL_VIOLATION,
+                    REASON_CLUSTER_MISMATCH,
+                    REASON_DUPLICATE_NODE,
+                    REASON_IDENTITY_REFUSED -> INTERNAL;
+            default -> Errors.retryClass(reason) == RetryClass.RETRY_CLASS_NEVER ? BAD_REQUEST : INTERNAL;
         };
     }
 }

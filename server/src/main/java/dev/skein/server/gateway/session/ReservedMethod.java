@@ -1,8 +1,7 @@
 package dev.skein.server.gateway.session;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.skein.proto.edge.v1.RPCRequest;
 import dev.skein.proto.edge.v1.RPCResult;
@@ -26,6 +25,8 @@ enum ReservedMethod {
     WATCH_ROOMS("skein.watch_rooms"),
     GATEWAYS("skein.gateways"),
     PING("skein.ping");
+
+    private static final ByteString NULL = ByteString.copyFromUtf8("null");
 
     private final String method;
 
@@ -51,24 +52,23 @@ enum ReservedMethod {
         }
         RpcHistoryRequest.Builder onlyChannel = RpcHistoryRequest.newBuilder();
         try {
-            Codecs.JSON.read(request.getData().toByteArray(), onlyChannel);
+            Codecs.JSON.read(request.getData().toByteArray(), onlyChannel, JsonFields.SKIP_UNKNOWN);
             return onlyChannel.getChannel();
         } catch (BadFrameException refusedWhenItRuns) {
             return "";
         }
     }
 
-    /** Reads a request. An unknown field is refused: a misspelt one would silently drop a guarantee. */
     static <B extends Message.Builder> B read(RPCRequest request, B into) throws BadFrameException {
-        Codecs.JSON.read(request.getData().toByteArray(), into, (message, name, isNull) -> {
-            Descriptor type = message.getDescriptorForType();
-            FieldDescriptor field = type.findFieldByName(name);
-            if (field == null) {
-                throw new IllegalArgumentException(JsonFields.unknown(name, type));
-            }
-            return field;
-        });
+        Codecs.JSON.read(request.getData().toByteArray(), into);
         return into;
+    }
+
+    /** Checks the request of a method without fields. SDKs send no data, or null, if they are given none. */
+    static void readNothing(RPCRequest request) throws BadFrameException {
+        if (!request.getData().isEmpty() && !request.getData().equals(NULL)) {
+            read(request, Empty.newBuilder());
+        }
     }
 
     static Reply reply(int commandId, Message result) {

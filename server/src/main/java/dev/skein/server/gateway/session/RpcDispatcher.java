@@ -86,9 +86,14 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, Sessi
                             commandId,
                             ReservedMethod.read(request, RpcWatchRoomsRequest.newBuilder())
                                     .build());
-                case GATEWAYS ->
+                case GATEWAYS -> {
+                    ReservedMethod.readNothing(request);
                     reply(commandId, GatewayList.of(parts, session.client().id()));
-                case PING -> reply(commandId, Empty.getDefaultInstance());
+                }
+                case PING -> {
+                    ReservedMethod.readNothing(request);
+                    reply(commandId, Empty.getDefaultInstance());
+                }
             }
         } catch (BadFrameException | IllegalArgumentException invalid) {
             session.client().refuse(commandId, Refusal.BAD_REQUEST.error(String.valueOf(invalid.getMessage())));

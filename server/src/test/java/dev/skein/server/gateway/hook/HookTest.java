@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.proto.edge.v1.HookResult;
@@ -13,11 +14,11 @@ import dev.skein.server.loopback.ManualLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HookTest {
@@ -140,6 +141,9 @@ class HookTest {
                 "{'result':{'b64data':'?'}}",
                 "{'result':{'subs':{'a':{'b64info':'?'}}}}",
                 "{'result':{'version':1}}",
+                "{'allow':false}",
+                "{'eror':{'code':403}}",
+                "{'result':{'data':1,'Data':2}}",
                 "{'result':{'tags':{'skein-edge-info':'x'}}}"
             })
     void anInvalidResponseIsATemporaryError(String body) {
@@ -149,8 +153,9 @@ class HookTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"{}", "\uFEFF{'result':{}}", "{'result':{'info':null,'new':1},'error':null,'disconnect':null}"})
-    void unknownFieldsAndNullsAreIgnored(String body) {
+            strings = {"{}", "\uFEFF{'result':{}}", "{'result':{'info':null,'new':null},'error':null,'disconnect':null}"
+            })
+    void nullsCountAsLeftOut(String body) {
         HookOutcome.Approved approved =
                 assertInstanceOf(HookOutcome.Approved.class, answered(body).join());
 
@@ -159,27 +164,47 @@ class HookTest {
 
     @Test
     void fieldNamesMatchInAnyCaseWhilePayloadsAndTagsKeepTheirs() {
-        HookOutcome outcome = answered("{'RESULT':{'Data':{'T':1},'User':'Ann','Key':'K','Tags':{'A':'b'}}}")
-                .join();
+        HookOutcome outcome =
+                read(Event.PUBLISH, "{'RESULT':{'Data':{'T':1},'Key':'K','Tags':{'A':'b'},'Delta':true}}");
 
         HookResult result =
                 assertInstanceOf(HookOutcome.Approved.class, outcome).result();
         assertEquals("{\"T\":1}", result.getData().toStringUtf8());
-        assertEquals("Ann", result.getUser());
         assertEquals("K", result.getKey());
         assertEquals(Map.of("A", "b"), result.getTagsMap());
         assertEquals(403, code(answered("{'Error':{'Code':403,'Temporary':true}}")));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "CONNECT|{'user':'a','expireAt':1}|field: expireAt",
+                "CONNECT|{'user':'a','User':'b'}|user: given twice",
+                "CONNECT|{'user':'a','expired':true}|field: expired",
+                "CONNECT|{'subs':{'a':{'expire_at':1}}}|field: subs.expire_at",
+                "CONNECT|{'subs':{'a':{'b64info':'?'}}}|b64info: malformed",
+                "CONNECT|{'expire_at':1800000000000}|expire_at: 1800000000000",
+                "SUBSCRIBE|{'override':{'join_leave':{'value':false}}}|field: join_leave",
+                "PUBLISH|{'user':'a'}|field: user",
+                "PUBLISH|{'tags':{'skein-edge-info':'x'}}|tags: a reserved name",
+                "PUBLISH|{'skip_history':true,'idempotency_key':'k'}|idempotency_key: set with skip_history"
+            })
+    void aFieldThatCannotBeHonouredIsNamed(Event event, String result, String text) {
+        String message = assertThrows(IllegalArgumentException.class, () -> read(event, "{'result':" + result + "}"))
+                .getMessage();
+
+        assertTrue(String.valueOf(message).startsWith(text), message);
+    }
+
     @Test
-    void fieldsWithoutAnEffectAreNamed() {
-        ResponseFields fields = new ResponseFields(Event.CONNECT);
-        String body = "{'ok':1,'result':{'user':'a','User':'b','expireAt':1,'key':'k','caps':null,"
-                + "'subs':{'a':{'expire_at':1,'meta':null}}}}";
+    void aRefreshMayRepeatTheUser() {
+        assertInstanceOf(HookOutcome.Approved.class, read(Event.REFRESH, "{'result':{'user':'a','expire_at':1}}"));
+    }
 
-        HookResponses.read(body.replace('\'', '"').getBytes(UTF_8), fields);
-
-        assertEquals(Set.of("ok", "a duplicate of user", "expireAt", "key", "subs.expire_at"), fields.ignored());
+    private static HookOutcome read(Event event, String body) {
+        return HookResponses.read(body.replace('\'', '"').getBytes(UTF_8), event);
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.skein.proto.edge.v1.ApiCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +66,8 @@ final class OpenApiDocument {
         ObjectNode paths = JSON.createObjectNode();
         for (String name : names) {
             paths.putObject("/api/" + name).set("post", operation(name, requests.get(name), methods.get(name)));
-            if (ApiCommand.getDescriptor().findFieldByName(name) != null) {
+            document.withObject("/components/schemas/ApiCommand/properties").set(name, reference(requests.get(name)));
+            if (methods.get(name).has("result")) {
                 document.withObject("/components/schemas/BatchReply/properties")
                         .set(name, reference(methods.get(name).get("result").asText()));
             }
