@@ -86,7 +86,8 @@ export interface WirePage extends WirePosition {
 
 /** The gateway closes a connection for good after a frame of more than 64 KiB. */
 export const DATA_BYTES_MAX = 60 * 1024;
-const CHANNEL_LENGTH_MAX = 255;
+/** A namespace of 64 bytes, a colon and a name of 256. The server checks each part. */
+const CHANNEL_LENGTH_MAX = 321;
 
 export function checkChannel(channel: string, field = 'channel'): void {
   const valid = typeof channel === 'string' && channel !== '' && channel.length <= CHANNEL_LENGTH_MAX;

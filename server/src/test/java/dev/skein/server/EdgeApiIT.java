@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import dev.skein.core.ChannelName;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.ApiKey;
@@ -78,7 +79,13 @@ class EdgeApiIT {
     static void start() throws IOException {
         Path root = Files.writeString(directory.resolve("root"), ROOT);
         Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
-        nodes = new TestNodes(directory, "[{name: default, shards: 2}, {name: chat, shards: 1}]", "us", "eu", "ap")
+        nodes = new TestNodes(
+                        directory,
+                        "[{name: default, shards: 2}, {name: chat, shards: 1},"
+                                + " {name: rooms, shards: 1, changes: true, rooms: {participants: true}}]",
+                        "us",
+                        "eu",
+                        "ap")
                 .withNodeOptions("  access:\n    rootKey: " + root + "\n    tokens: {jwks: " + jwks + ", audience: "
                         + Tokens.AUDIENCE + "}\n  edge: {listen: \"127.0.0.1:0\"}\n")
                 .startAll();
@@ -148,14 +155,23 @@ class EdgeApiIT {
                 "/history_remove?offset=2|{'channel':'spared'}|query parameter: offset",
                 "/batch|{'commands':[{'history_remove':{'channel':'spared','offset':2}}]}|field: offset",
                 "/batch|{'commands':[{'offset':2,'history_remove':{'channel':'spared'}}]}|field: offset",
+                "/batch|{'commands':[{'history_remove':{'channel':'spared'}},{'info':{'a':1}}]}|field: a",
+                "/batch|{'commands':[{'history_remove':{'channel':'spared'}}],'dry_run':true}|field: dry_run",
                 "``|{'method':'history_remove','params':{'channel':'spared','offset':2}}|field: offset",
                 "``|{'method':'disconnect','user':'ann'}|field: user",
                 "/disconnect|{'user':'ann','client_id':'1'}|field: client_id",
                 "/unsubscribe|{'users':['ann'],'channel':'spared'}|field: users",
                 "/refresh|{'User':'ann','expired':true}|field: User",
+                "/subscribe|{'channel':'spared','label_filter':{'key':'role'}}|field: label_filter",
+                "/subscribe|{'channel':'spared','all_users':true}|field: all_users",
+                "/publish|{'channel':'spared','data':1,'ttlMs':1}|field: ttlMs",
+                "/publish|{'channel':'rooms:a','change':{'kind':'room','room':{'muteMs':1}}}|field: muteMs",
+                "/history|{'channel':'spared','since':{'serial':1}}|field: serial",
+                "/history?limit=5|{'channel':'spared'}|query parameter: limit",
+                "``|{'method':'info','params':{'node':'a'}}|field: node",
             })
-    void aDestructiveCallRefusesAFieldThatItWouldIgnore(String path, String body, String text) {
-        result(0, "publish", "{\"channel\":\"spared\",\"data\":1,\"ignored\":1}");
+    void aCallRefusesAFieldThatItWouldIgnore(String path, String body, String text) {
+        result(0, "publish", "{\"channel\":\"spared\",\"data\":1}");
         String response = EdgeHttpCall.post(edge(0), "/api" + path, body.replace('\'', '"'), "X-API-Key", ROOT)
                 .body();
         assertTrue(response.contains(text), response);
@@ -166,8 +182,57 @@ class EdgeApiIT {
                         .asInt());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "/publish|{'channel':'idle','data':1,'delta':true,'version':0,'version_epoch':'','tags':null}",
+                "/subscribe|{'user':'nobody','channel':'idle','all_users':false,'label_filter':null}",
+                "/disconnect|{'user':'nobody','disconnect':{'code':4000,'reason':'bye','reconnect':true}}",
+                "``|{'method':'info','params':[]}",
+            })
+    void aFieldOfCentrifugosThatChangesNothingIsAccepted(String path, String body) {
+        String response = EdgeHttpCall.post(edge(0), "/api" + path, body.replace('\'', '"'), "X-API-Key", ROOT)
+                .body();
+
+        assertTrue(response.startsWith("{\"result\""), response);
+    }
+
     @Test
-    void aDestructiveCallOverGrpcRefusesAnUnknownField() {
+    void everyMethodWorksInABatch() {
+        String known = call(0, "magic", "{}").body().replaceAll(".*one of |\\).*", "");
+        List<String> methods = List.of(known.strip().split(", "));
+        assertTrue(methods.containsAll(List.of("rooms", "erase_user")), known);
+        // A key without rights, so that no empty request takes effect.
+        String key = create("default:none", Permission.PERMISSION_PUBLISH);
+
+        for (String method : methods) {
+            String alone = call(0, method, "{}", "X-API-Key", key).body();
+            String batch = call(0, "batch", "{\"commands\":[{\"" + method + "\":{}}]}", "X-API-Key", key)
+                    .body();
+            assertEquals("{\"replies\":[" + alone + "]}", batch);
+        }
+    }
+
+    @Test
+    void theLongestNameWorksAtTheGatewayAndALongerOneIsRefused() {
+        String longest = "default:" + "n".repeat(ChannelName.NAME_BYTES_MAX);
+        try (EdgeClient client = client(0, "lena")) {
+            assertTrue(
+                    client.ask("subscribe", "{\"channel\":\"" + longest + "\"}").has("subscribe"));
+            result(0, "publish", "{\"channel\":\"" + longest + "\",\"data\":1}");
+            assertEquals(1, client.publication().path("data").asInt());
+            result(0, "unsubscribe", "{\"user\":\"lena\",\"channel\":\"" + longest + "\"}");
+            client.push("unsubscribe");
+
+            JsonNode refused = client.ask("subscribe", "{\"channel\":\"" + longest + "n\"}");
+            assertEquals(107, refused.at("/error/code").asInt(), refused::toString);
+        }
+    }
+
+    @Test
+    void aCallOverGrpcRefusesAnUnknownFieldAtAnyDepth() {
         ApiHistoryRemoveRequest request = ApiHistoryRemoveRequest.newBuilder()
                 .setChannel("spared")
                 .setUnknownFields(
@@ -175,6 +240,14 @@ class EdgeApiIT {
                 .build();
         assertEquals(
                 107, grpc(0, ROOT, api -> api.historyRemove(request)).getError().getCode());
+
+        HistoryRequest.Builder nested = HistoryRequest.newBuilder().setChannel("spared");
+        nested.getSinceBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().mergeVarintField(9, 2).build());
+        assertEquals(
+                107,
+                grpc(0, ROOT, api -> api.history(nested.build())).getError().getCode());
     }
 
     @Test
@@ -360,7 +433,7 @@ class EdgeApiIT {
         assertEquals(4, replies.size(), response::body);
         assertEquals(1, replies.at("/0/publish/offset").asInt(), response::body);
         assertEquals(102, replies.at("/1/error/code").asInt(), response::body);
-        assertEquals(107, replies.at("/2/error/code").asInt(), response::body);
+        assertEquals(104, replies.at("/2/error/code").asInt(), response::body);
         assertFalse(replies.at("/3/info/nodes").isEmpty(), response::body);
     }
 
@@ -431,7 +504,7 @@ class EdgeApiIT {
                 "publish|{\"channel\":\"x\",\"data\":1,\"idempotency_key\":\"k\",\"skip_history\":true}|107|idempotency_key",
                 "broadcast|{\"channels\":[],\"data\":1}|107|channels: 0",
                 "history|{\"channel\":\"\"}|107|",
-                "subscribe|{\"user\":\"a\",\"channel\":\"\"}|107|channel: 0 bytes",
+                "subscribe|{\"user\":\"a\",\"channel\":\"\"}|107|1 to 256 bytes",
                 "subscribe|{\"user\":\"a\",\"channel\":\"x\",\"expire_at\":-1}|107|expire_at: -1",
                 "disconnect|{\"user\":\"a\",\"disconnect\":{\"code\":1000}}|107|disconnect.code: 1000",
                 "history_remove|{\"channel\":\"nowhere:x\"}|102|nowhere",
@@ -464,6 +537,24 @@ class EdgeApiIT {
                 "transport");
         assertEquals(404, response.statusCode());
         assertEquals(102, EdgeHttpCall.parsed(response.body()).path("code").asInt(), response::body);
+    }
+
+    @Test
+    void aRefusalAboutARoomIsTheCallersError() {
+        String create = "{'channel':'rooms:taken','user':'ann','change':{'kind':'room','room':{'action':'create'}}}"
+                .replace('\'', '"');
+        eventually("the room exists", () -> code(call(0, "publish", create)) == 0);
+
+        HttpResponse<String> response = call(
+                0,
+                "publish",
+                create.replace("\"ann", "\"bob"),
+                "X-API-Key",
+                ROOT,
+                "X-Centrifugo-Error-Mode",
+                "transport");
+
+        assertEquals(409, response.statusCode(), response::body);
     }
 
     @Test

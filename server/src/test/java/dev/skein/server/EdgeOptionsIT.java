@@ -209,7 +209,7 @@ class EdgeOptionsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"plain, true", "kept, true", "live, false", "forgetful, false"})
+    @CsvSource({"plain, true", "kept, true", "members, true", "unread, false", "live, false", "forgetful, false"})
     void whoComesBackIsToldWhatWasMissedOrThatItIsNot(String namespace, boolean recovered) {
         String channel = namespace + ":missed";
         try (EdgeClient ann = nodes.client("ann")) {
@@ -338,7 +338,16 @@ class EdgeOptionsIT {
             assertEquals(0, code(nodes.api("history", channel(channel))), channel);
             assertEquals(0, code(nodes.api("presence", channel(channel))), channel);
         }
-        assertEquals(108, code(nodes.api("history", channel("forgetful:api"))));
+        for (String method : List.of("history", "folded_history", "reactions")) {
+            JsonNode answer = nodes.api(method, channel("forgetful:api"));
+            assertEquals(108, code(answer), method);
+            assertTrue(answer.toString().contains("edge.history"), answer::toString);
+        }
+        JsonNode counts = nodes.api("unread", "{\"user\":\"ann\",\"channels\":[\"forgetful:api\"]}");
+        assertTrue(counts.toString().contains("edge.history"), counts::toString);
+        assertEquals(
+                108,
+                code(nodes.api("subscribe", "{\"user\":\"eve\",\"channel\":\"unread:eve\",\"recover_since\":{}}")));
         assertEquals(108, code(nodes.api("presence", channel("default:api"))));
         try (EdgeClient eve = nodes.client("eve")) {
             nodes.api("subscribe", "{\"user\":\"eve\",\"channel\":\"closed:eve\"}");
@@ -354,7 +363,7 @@ class EdgeOptionsIT {
         assertEquals(
                 200,
                 EdgeHttpCall.get(nodes.edge(), "/poll?channel=plain:x" + token).statusCode());
-        for (String refused : new String[] {"closed:x", "live:x", "forgetful:x"}) {
+        for (String refused : new String[] {"closed:x", "live:x", "forgetful:x", "unread:x"}) {
             assertEquals(
                     403,
                     EdgeHttpCall.get(nodes.edge(), "/poll?channel=" + refused + token)
@@ -376,8 +385,21 @@ class EdgeOptionsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/poll?channel=plain:x&since=1, query parameter: since",
+        "/poll?channel=plain:x&envelope=true, query parameter: envelope",
+        "/events?channel=plain:x&channel=plain:y, channel: given twice"
+    })
+    void aFeedRefusesAParameterThatItWouldIgnore(String target, String text) {
+        var response = EdgeHttpCall.get(nodes.edge(), target);
+
+        assertEquals(400, response.statusCode());
+        assertTrue(response.body().contains(text), response::body);
+    }
+
     @Test
-    void aChangeHoldsForTheNextCommandAndANewSubscriptionAndASensibleOneOnly() {
+    void aChangeHoldsForOpenConnectionsAndASensibleOneOnly() {
         try (EdgeClient ann = nodes.client("ann")) {
             assertEquals(0, code(ann.ask("subscribe", channel("changing:old"))));
             assertEquals(0, publish(ann));
@@ -389,8 +411,7 @@ class EdgeOptionsIT {
                             .setRecovery(EdgeGrant.EDGE_GRANT_ALWAYS));
             eventually("nobody may publish", () -> publish(ann) == 103);
             assertEquals(103, code(ann.ask("subscribe", channel("changing:new"))));
-            nodes.api("publish", "{\"channel\":\"changing:old\",\"data\":\"still\"}");
-            ann.push(push -> push.at("/pub/data").asText().equals("still"));
+            assertEquals(2000, ann.push("unsubscribe").at("/unsubscribe/code").asInt());
 
             StatusRuntimeException refused = assertThrows(
                     StatusRuntimeException.class,

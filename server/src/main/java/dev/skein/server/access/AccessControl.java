@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,8 @@ public final class AccessControl implements AutoCloseable {
 
     private volatile Optional<ChannelHooks> hooks = Optional.empty();
     private volatile Map<String, NamespaceSpec> namespaces = Map.of();
+
+    private final AtomicLong namespacesRevision = new AtomicLong();
 
     /** The namespaces that limit a user's connections. */
     private volatile List<NamespaceSpec> limitingConnections = List.of();
@@ -100,9 +103,13 @@ public final class AccessControl implements AutoCloseable {
     /** Takes over a newer control state. */
     public synchronized void update(ControlState control) {
         state = state.with(control);
+        Map<String, NamespaceSpec> before = namespaces;
         namespaces = control.getNamespacesList().stream()
                 .map(Namespace::getSpec)
                 .collect(Collectors.toUnmodifiableMap(NamespaceSpec::getName, spec -> spec));
+        if (!namespaces.equals(before)) {
+            namespacesRevision.incrementAndGet();
+        }
         limitingConnections = namespaces.values().stream()
                 .filter(spec -> spec.getRooms().getUserConnectionsMax() != 0)
                 .toList();
@@ -234,6 +241,11 @@ public final class AccessControl implements AutoCloseable {
 
     Caller caller(Grant grant, Usage connection, boolean clientPort) {
         return new Caller(this, grant, connection, time, clientPort);
+    }
+
+    /** Changes after the result of {@link #namespace} has, for any name. */
+    long namespacesRevision() {
+        return namespacesRevision.get();
     }
 
     /** The defaults for a namespace that does not exist. */

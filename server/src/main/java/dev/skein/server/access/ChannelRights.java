@@ -9,6 +9,7 @@ import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.admin.v1.EdgeClients;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Permission;
@@ -125,7 +126,8 @@ public final class ChannelRights {
 
     /** Whether a list of rooms may show what a room contains. It asks no hook. */
     public boolean mayPreview(String written) {
-        return denial(Permission.PERMISSION_HISTORY, written) == null
+        return (clientPort || namespaceOf(written).getEdge().getHistory() != EdgeClients.EDGE_CLIENTS_OFF)
+                && denial(Permission.PERMISSION_HISTORY, written) == null
                 && !needsHook(Permission.PERMISSION_HISTORY, written);
     }
 
@@ -208,18 +210,36 @@ public final class ChannelRights {
         return () -> connection.subscribers().remove(subscriber);
     }
 
-    /** Checks only the capabilities, for an action that has passed the rules before. Changed options do not end it. */
+    /** Checks only the capabilities, for a request that has passed the rules before. */
     public @Nullable Error mayContinue(Permission permission, String written) {
         Error problem = caller.problem();
         return problem == null ? missingPermission(permission, written) : problem;
     }
 
+    /** Changes whenever the options of a namespace may have, so that open subscriptions are checked again. */
+    public long optionsRevision() {
+        return access.namespacesRevision();
+    }
+
+    /** Checks an open subscription against the present capabilities and options. Its stream checks the credential. */
+    public @Nullable Error mayStaySubscribed(String written) {
+        return denialOfSubscriber(PERMISSION_SUBSCRIBE, written);
+    }
+
+    /** The same for the joins and leaves of a channel. */
+    public @Nullable Error mayKeepWatching(String written) {
+        return denialOfSubscriber(PERMISSION_PRESENCE, written);
+    }
+
     /** Checks the count of viewers for a subscriber. It needs no namespace with presence, but the same rights. */
     public @Nullable Error maySeeViewers(String written) {
-        Error denied = mayContinue(PERMISSION_PRESENCE, written);
-        return denied != null || !isUser()
-                ? denied
-                : rules(written).denial(PERMISSION_PRESENCE, caller.user(), () -> true);
+        Error problem = caller.problem();
+        return problem == null ? mayKeepWatching(written) : problem;
+    }
+
+    private @Nullable Error denialOfSubscriber(Permission permission, String written) {
+        Error missing = missingPermission(permission, written);
+        return missing != null || !isUser() ? missing : rules(written).denial(permission, caller.user(), () -> true);
     }
 
     /** Checks a subscription, which may start {@code inPast} only where the namespace lets users recover. */
@@ -252,9 +272,11 @@ public final class ChannelRights {
 
     /** The channels of a pattern that a user may subscribe to, by the namespace's present options. */
     public Predicate<String> visibleIn(ChannelPattern pattern) {
-        EdgeOptions options = access.namespace(pattern.namespace()).getEdge();
         String user = caller.user();
-        return channel -> new UserRules(channel, options).denial(PERMISSION_SUBSCRIBE, user, () -> false) == null;
+        return channel -> {
+            EdgeOptions options = access.namespace(pattern.namespace()).getEdge();
+            return new UserRules(channel, options).denial(PERMISSION_SUBSCRIBE, user, () -> false) == null;
+        };
     }
 
     /** Checks a worker of a consumer group, which takes messages away from the other workers. */
@@ -395,13 +417,13 @@ public final class ChannelRights {
         }
     }
 
-    private static @Nullable Error recoveryDenial(UserRules rules) {
-        return rules.recovers()
+    private @Nullable Error recoveryDenial(UserRules rules) {
+        return rules.recovers(caller.user())
                 ? null
                 : UserRules.denied(
                         PERMISSION_SUBSCRIBE,
                         rules.channel(),
-                        "a start at the latest message, because the namespace does not let users recover");
+                        "a start at the latest message, because edge.history or edge.recovery does not let this user recover");
     }
 
     private boolean follows(ChannelName channel) {

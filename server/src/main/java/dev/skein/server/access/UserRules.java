@@ -69,10 +69,18 @@ public record UserRules(String channel, EdgeOptions options) {
                 || options.getPayload() == EdgePayload.EDGE_PAYLOAD_JSON_OBJECT;
     }
 
-    /** Whether a subscription may start in the past. */
-    public boolean recovers() {
-        return options.getHistory() != EdgeClients.EDGE_CLIENTS_OFF
-                && options.getRecovery() != EdgeGrant.EDGE_GRANT_NEVER;
+    /**
+     * Whether this user's subscription may start in the past.
+     *
+     * @param user as for {@link #denial}
+     */
+    public boolean recovers(@Nullable String user) {
+        return options.getRecovery() != EdgeGrant.EDGE_GRANT_NEVER && opensPastTo(user);
+    }
+
+    /** Whether the option {@code history} admits a subscriber. A recovery reads history, so it binds that too. */
+    public boolean opensPastTo(@Nullable String user) {
+        return denial(Permission.PERMISSION_HISTORY, user, () -> true) == null;
     }
 
     /** Whether a hook has a say. As in Centrifugo, a user-limited channel has no subscribe hook. */

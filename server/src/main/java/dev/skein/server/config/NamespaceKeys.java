@@ -134,12 +134,12 @@ final class NamespaceKeys {
         edge("publish", clients).details("Who may publish.");
         edge("presence", clients).details("Who may see members, joins and leaves.");
         edge("history", clients + ", off")
-                .details("Who may read history. `off` also applies to the server API, and turns recovery off.");
+                .details("Who may read history, also by recovering or polling. `off` also applies to the server API.");
         edge("positioning", "asked, always, never")
                 .details("Whether subscriptions get positions. `never` needs recovery `never` or history `off`.");
         edge("recovery", "asked, always, never")
                 .details("Whether a subscription resumes after a reconnection. `never` also refuses `/poll`.")
-                .details("A subscriber that recovers can read all retained messages, whatever `history` says.");
+                .details("Only subscribers whom `history` admits recover.");
         edge("differences", "asked, never").alias("delta").details("Whether clients can get delta compression.");
         edge("payload", "any, json, json_object").details("What gateway clients may publish.");
         EDGE_RULES.value("userLimited", false, ValueType.FLAG).details("Whether `name#u1,u2` is for those users only.");

@@ -32,6 +32,8 @@ final class PatternStream extends ServerStream implements PatternOutlet {
     /** Null unless the caller is a user, from whom some channels are hidden. */
     private @Nullable Predicate<String> visible;
 
+    private long checkedRevision = -1;
+
     PatternStream(Sessions.Admission admission, SubscribePatternRequest request) {
         super(admission, request.getHeartbeatMs());
         this.request = request;
@@ -77,8 +79,20 @@ final class PatternStream extends ServerStream implements PatternOutlet {
     public void tick(long now, boolean late) {
         if (subscription != null) {
             subscription.endIfDeleted();
+            endIfClosedToUser();
         }
         super.tick(now, late);
+    }
+
+    private void endIfClosedToUser() {
+        if (caller == null || visible == null || caller.rights().optionsRevision() == checkedRevision) {
+            return;
+        }
+        checkedRevision = caller.rights().optionsRevision();
+        Error denied = caller.rights().maySubscribe(ChannelPattern.parseInNamespace(request.getPattern()), false);
+        if (denied != null) {
+            fail(denied);
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.replication.shard.presence.PresenceShape;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelHooks;
+import dev.skein.server.access.ChannelRights;
 import dev.skein.server.messaging.presence.JoinRates;
 import dev.skein.server.messaging.presence.MemberFeeds;
 import dev.skein.server.messaging.presence.PresenceDesk;
@@ -87,6 +88,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private int unheard;
     private int framesHeld;
     private boolean ended;
+    private long checkedRevision = -1;
 
     PresenceStream(
             PresenceDesk desk,
@@ -440,10 +442,24 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void look() {
+        if (!ended && caller != null && caller.rights().isUser() && hasClosedChannel(caller.rights())) {
+            // As for an unsubscribe: the client connects again, and is then refused for that channel only.
+            caller.disconnectAt(0);
+        }
         Error problem = ended ? null : problem();
         if (problem != null) {
             fail(problem);
         }
+    }
+
+    private boolean hasClosedChannel(ChannelRights rights) {
+        long revision = rights.optionsRevision();
+        if (revision == checkedRevision) {
+            return false;
+        }
+        checkedRevision = revision;
+        return entered.keySet().stream().anyMatch(channel -> rights.mayStaySubscribed(channel) != null)
+                || watched.keySet().stream().anyMatch(channel -> rights.mayKeepWatching(channel) != null);
     }
 
     /** After a namespace is deleted, the client connects again and enters those of its channels that exist. */

@@ -2,7 +2,6 @@ package dev.skein.server.grpc;
 
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.CaughtUp;
 import dev.skein.proto.client.v1.Demand;
 import dev.skein.proto.client.v1.Gap;
@@ -46,6 +45,8 @@ final class SessionSubscriptions implements Outlet {
     /** Null unless the caller is a user. */
     private final @Nullable UserSubscriptions ofUser;
 
+    private long checkedRevision = -1;
+
     SessionSubscriptions(Sessions.Parts parts, ClientStream session, @Nullable Caller caller, Pump pump) {
         this.parts = parts;
         this.session = session;
@@ -63,8 +64,14 @@ final class SessionSubscriptions implements Outlet {
     }
 
     void tick() {
-        if (ofUser != null) {
-            ofUser.tick(parts.time().wallMillis());
+        if (caller == null || ofUser == null) {
+            return;
+        }
+        ofUser.tick(parts.time().wallMillis());
+        long revision = caller.rights().optionsRevision();
+        if (revision != checkedRevision) {
+            checkedRevision = revision;
+            closeDenied();
         }
     }
 
@@ -205,12 +212,10 @@ final class SessionSubscriptions implements Outlet {
         session.subscriptionClosed(id, error);
     }
 
-    /** Ends those that a new credential doesn't allow. */
+    /** Ends those that a new credential or the namespace's new options don't allow. */
     void closeDenied() {
         for (Subscription subscription : List.copyOf(open.values())) {
-            Error denied = caller == null
-                    ? null
-                    : caller.rights().mayContinue(Permission.PERMISSION_SUBSCRIBE, subscription.channel());
+            Error denied = caller == null ? null : caller.rights().mayStaySubscribed(subscription.channel());
             if (denied != null) {
                 subscription.close();
                 ended(subscription, denied);

@@ -1,6 +1,8 @@
 package dev.skein.server.gateway.api;
 
 import com.google.protobuf.Message;
+import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
@@ -24,6 +26,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.PartialRead;
+import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.FoldedHistories;
 import dev.skein.server.gateway.channel.Histories;
@@ -116,17 +119,26 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> foldedHistory(Caller caller, ApiFoldedHistoryRequest request) {
-        return read(
+        return readHistory(
+                request.getChannel(),
                 new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
                 () -> new FoldedHistories(parts, Requester.of(caller)).page(request, request.getUser()));
     }
 
     CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {
-        PartialRead<Error> read = new PartialRead<>(request.getChannelsList());
-        return read(
-                new ChangeRights(caller).mayCount(read, request.getUser()),
-                () -> new FoldedHistories(parts, Requester.of(caller))
-                        .unread(read, Refusal::of, request.getLocal(), request.getUser()));
+        PartialRead<dev.skein.proto.edge.v1.Error> read = new PartialRead<>(request.getChannelsList());
+        // A longer list is refused as a whole.
+        if (request.getChannelsCount() <= Limits.UNREAD_CHANNELS_MAX) {
+            read.check(channel -> ChannelRules.of(parts.shards(), channel)
+                    .refusal(caller, Permission.PERMISSION_HISTORY, () -> false));
+        }
+        var failure = read.failure();
+        return failure != null
+                ? ApiAnswer.refused(failure)
+                : read(
+                        new ChangeRights(caller).mayRead(read.remaining(), request.getUser()),
+                        () -> new FoldedHistories(parts, Requester.of(caller))
+                                .unread(read, request.getLocal(), request.getUser()));
     }
 
     CompletableFuture<ApiAnswer> room(Caller caller, ApiRoomRequest request) {
@@ -146,7 +158,10 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> reactions(Caller caller, ApiReactionsRequest request) {
-        return read(caller.mayRead(request.getChannel()), () -> rooms(caller).reactions(request));
+        return readHistory(
+                request.getChannel(),
+                caller.mayRead(request.getChannel()),
+                () -> rooms(caller).reactions(request));
     }
 
     CompletableFuture<ApiAnswer> rooms(Caller caller, ApiRoomsRequest request) {
@@ -159,6 +174,12 @@ final class ApiMethods {
 
     private RoomMethods rooms(Caller caller) {
         return new RoomMethods(parts, Requester.of(caller));
+    }
+
+    private <T extends Message> CompletableFuture<ApiAnswer> readHistory(
+            String channel, @Nullable Error denied, Supplier<CompletableFuture<T>> read) {
+        var off = ChannelRules.of(parts.shards(), channel).historyOff();
+        return denied == null && off != null ? ApiAnswer.refused(off) : read(denied, read);
     }
 
     private static <T extends Message> CompletableFuture<ApiAnswer> read(

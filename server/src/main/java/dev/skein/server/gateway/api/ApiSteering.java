@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.api;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
 import dev.skein.proto.edge.v1.ApiChannel;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiChannelsResult;
@@ -54,7 +55,13 @@ final class ApiSteering {
         ChannelRules rules = ChannelRules.of(parts.shards(), request.getChannel());
         boolean recoverable = request.getOverride().hasForceRecovery()
                 ? request.getOverride().getForceRecovery().getValue()
-                : rules.recovers();
+                : rules.offersRecovery();
+        if (request.hasRecoverSince() && !(recoverable && rules.opensPastTo(request.getUser()))) {
+            return ApiAnswer.refused(Refusal.NOT_AVAILABLE.error(Checks.text(
+                    "recover_since",
+                    "set",
+                    "none, because edge.history or edge.recovery does not let this user recover")));
+        }
         boolean positioned = request.getOverride().hasForcePositioning()
                 ? request.getOverride().getForcePositioning().getValue()
                 : rules.positions();
@@ -180,11 +187,6 @@ final class ApiSteering {
 
     /** Why no session can follow a channel of that name; null: nothing speaks against it. */
     private @Nullable CompletableFuture<ApiAnswer> refusal(String channel) {
-        int bytes = ByteString.copyFromUtf8(channel).size();
-        if (channel.isEmpty() || bytes > EdgeLimits.CHANNEL_BYTES_MAX) {
-            return ApiAnswer.badRequest(
-                    "channel: " + bytes + " bytes (expected: 1 to " + EdgeLimits.CHANNEL_BYTES_MAX + ")");
-        }
         try {
             parts.shards().locate(PrivateChannels.normalize(channel));
             return null;

@@ -62,9 +62,9 @@ public record ChannelRules(String channel, EdgeOptions options) {
      * @param caller null: access isn't controlled, and only the namespace's options apply
      */
     public @Nullable Error refusal(@Nullable Caller caller, Permission permission, BooleanSupplier subscribed) {
-        if (permission == Permission.PERMISSION_HISTORY && !hasHistory()) {
-            return Refusal.NOT_AVAILABLE.error(
-                    Checks.text("channel", channel, "one of a namespace whose edge.history isn't OFF"));
+        Error off = permission == Permission.PERMISSION_HISTORY ? historyOff() : null;
+        if (off != null) {
+            return off;
         }
         var denied = caller == null ? forUsers().denial(permission, null, subscribed) : caller.may(permission, channel);
         return denied == null ? null : Refusal.of(denied);
@@ -73,6 +73,33 @@ public record ChannelRules(String channel, EdgeOptions options) {
     /** Why a client may not subscribe without a token for the channel, or null. */
     public @Nullable Error subscribe(@Nullable Caller caller) {
         return refusal(caller, Permission.PERMISSION_SUBSCRIBE, () -> false);
+    }
+
+    /** Why nobody reads this channel's history through the gateway or the server API, or null. */
+    public @Nullable Error historyOff() {
+        return options.getHistory() == EdgeClients.EDGE_CLIENTS_OFF
+                ? Refusal.NOT_AVAILABLE.error(
+                        Checks.text("channel", channel, "one of a namespace whose edge.history isn't OFF"))
+                : null;
+    }
+
+    /** Why a subscription that rests on the client's own rights must end, or null. */
+    public dev.skein.proto.error.v1.@Nullable Error closedTo(@Nullable Caller caller) {
+        return caller == null
+                ? forUsers().denial(Permission.PERMISSION_SUBSCRIBE, null, () -> true)
+                : caller.rights().mayStaySubscribed(channel);
+    }
+
+    /** Whether a subscriber may no longer be told who joins and leaves. */
+    public boolean hidesPresenceFrom(@Nullable Caller caller) {
+        return caller == null
+                ? forUsers().denial(Permission.PERMISSION_PRESENCE, null, () -> true) != null
+                : caller.rights().mayKeepWatching(channel) != null;
+    }
+
+    /** Changes whenever the options that decide for this client may have. */
+    public static long revision(ShardMap shards, @Nullable Caller caller) {
+        return caller == null ? shards.layoutRevision() : caller.rights().optionsRevision();
     }
 
     /** Why a client may not publish this, or null. The permission of a caller is checked with its quota, not here. */
@@ -105,13 +132,23 @@ public record ChannelRules(String channel, EdgeOptions options) {
 
     // ---- what a subscription gets
 
-    boolean hasHistory() {
-        return options.getHistory() != EdgeClients.EDGE_CLIENTS_OFF;
+    /** Whether the namespace lets anybody who asks go on where it was. */
+    public boolean offersRecovery() {
+        return historyOff() == null && options.getRecovery() != EdgeGrant.EDGE_GRANT_NEVER;
     }
 
-    /** Whether somebody who asks may go on where it was. */
-    public boolean recovers() {
-        return forUsers().recovers();
+    /** Whether this client may go on where it was. */
+    public boolean recovers(@Nullable Caller caller) {
+        return offersRecovery() && opensPastTo(caller);
+    }
+
+    /** Whether the option {@code history} lets a user's subscription start in the past. Empty: a guest's. */
+    public boolean opensPastTo(String user) {
+        return forUsers().opensPastTo(user);
+    }
+
+    private boolean opensPastTo(@Nullable Caller caller) {
+        return isUser(caller) ? forUsers().opensPastTo(caller == null ? null : caller.user()) : historyOff() == null;
     }
 
     /** Whether somebody who asks is told where it is. */
@@ -119,10 +156,11 @@ public record ChannelRules(String channel, EdgeOptions options) {
         return options.getPositioning() != EdgeGrant.EDGE_GRANT_NEVER;
     }
 
-    /** What somebody gets who asks for that; an issuer's word stands above the namespace's. */
-    public Granted grant(SubscribeRequest request, ChannelClaims claims) {
-        boolean recoverable = is(claims.recovery(), options.getRecovery())
-                || (request.getRecoverable() || request.getRecover()) && recovers();
+    /** What a client gets that asks for this. An issuer's word stands above the options, except {@code history}. */
+    public Granted grant(@Nullable Caller caller, SubscribeRequest request, ChannelClaims claims) {
+        boolean wanted = is(claims.recovery(), options.getRecovery())
+                || (request.getRecoverable() || request.getRecover()) && offersRecovery();
+        boolean recoverable = wanted && opensPastTo(caller);
         boolean positioned = recoverable
                 || is(claims.positioning(), options.getPositioning())
                 || request.getPositioned() && positions();

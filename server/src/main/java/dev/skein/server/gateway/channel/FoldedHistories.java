@@ -15,7 +15,6 @@ import dev.skein.server.peer.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Folded history and unread counts for clients and the server API, after the permissions were checked. Thread-safe. */
 public record FoldedHistories(EdgeParts parts, Requester requester) {
@@ -37,8 +36,7 @@ public record FoldedHistories(EdgeParts parts, Requester requester) {
     }
 
     /** Counts the channels that remain of a read, and reports the refused ones. */
-    public <E> CompletableFuture<ApiUnreadResult> unread(
-            PartialRead<E> read, Function<E, Error> inProtocol, boolean local, String user) {
+    public CompletableFuture<ApiUnreadResult> unread(PartialRead<Error> read, boolean local, String user) {
         List<String> written = read.remaining();
         return parts.folded()
                 .onBehalfOf(requester)
@@ -51,8 +49,7 @@ public record FoldedHistories(EdgeParts parts, Requester requester) {
                     response.getCountsList()
                             .forEach(count -> counts.add(ApiChanges.count(written.get(counts.size()), count)));
                     return ApiUnreadResult.newBuilder()
-                            .addAllCounts(read.merge(
-                                    counts, (channel, error) -> ApiChanges.uncounted(channel, inProtocol.apply(error))))
+                            .addAllCounts(read.merge(counts, ApiChanges::uncounted))
                             .build();
                 });
     }

@@ -96,10 +96,11 @@ public final class Histories {
         } catch (ReplicationException unknown) {
             return refused(Refusal.of(unknown.error()));
         }
-        return ChannelRules.of(parts.shards(), written).hasHistory()
-                ? read.apply(channel)
-                        .exceptionally(failure -> new Answer.Refused(Refusal.of(PeerErrors.ofRead(failure))))
-                : refused(Refusal.NOT_AVAILABLE.error());
+        Error off = ChannelRules.of(parts.shards(), written).historyOff();
+        return off != null
+                ? refused(off)
+                : read.apply(channel)
+                        .exceptionally(failure -> new Answer.Refused(Refusal.of(PeerErrors.ofRead(failure))));
     }
 
     private CompletableFuture<Answer> read(HistoryRequest request, ChannelName channel, ShardId shard) {

@@ -86,6 +86,7 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     private @Nullable Subscription source;
     private boolean closed;
     private boolean started;
+    private long checkedRevision = -1;
 
     Feed(EdgeSessions sessions, Loop loop, Sink sink, ClientRequest request, String channel) {
         this.sessions = sessions;
@@ -124,10 +125,11 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
         Hook hook = rules.subscribeHook(parts.hooks(), caller);
         if (unruly != null) {
             refuse(Errors.of(Reason.REASON_PERMISSION_DENIED, unruly.getMessage()));
-        } else if (!rules.recovers() && sink.needsRecovery()) {
+        } else if (!rules.recovers(caller) && sink.needsRecovery()) {
             refuse(Errors.of(
                     Reason.REASON_PERMISSION_DENIED,
-                    Checks.text("channel", channel, "one of a namespace that lets clients recover")));
+                    Checks.text(
+                            "channel", channel, "one whose edge.history and edge.recovery let this client recover")));
         } else if (hook == null) {
             begin(rules, after);
         } else {
@@ -145,7 +147,7 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     }
 
     private void begin(ChannelRules rules, Optional<FeedPosition> after) {
-        if (!rules.recovers() && after.isPresent()) {
+        if (!rules.recovers(caller) && after.isPresent()) {
             sink.reset();
             start(Start.newBuilder().setLatest(true));
         } else {
@@ -211,6 +213,7 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     @Override
     public void tick(long nowNanos, boolean late) {
         Error problem = caller == null ? null : caller.problem();
+        problem = problem == null ? closedByOptions() : problem;
         if (problem != null) {
             refuse(problem);
         } else if (Math.min(expiresMs, disconnectMs) <= parts.time().wallMillis()) {
@@ -218,6 +221,15 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
         } else if (!closed) {
             sink.tick(nowNanos);
         }
+    }
+
+    private @Nullable Error closedByOptions() {
+        long revision = ChannelRules.revision(parts.shards(), caller);
+        if (source == null || revision == checkedRevision) {
+            return null;
+        }
+        checkedRevision = revision;
+        return ChannelRules.of(parts.shards(), channel).closedTo(caller);
     }
 
     /** Whether only the connection keeps it from sending. */

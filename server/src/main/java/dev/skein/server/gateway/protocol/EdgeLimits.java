@@ -32,9 +32,6 @@ public final class EdgeLimits {
     /** How long a subscribe may delay later commands for its channel. SDKs wait 5 s. Reached: error 100. */
     public static final long SUBSCRIBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
-    /** A channel's name. Reached: error 107. */
-    public static final int CHANNEL_BYTES_MAX = 255;
-
     /** A WebSocket message with only subscribes, as SDKs send after a reconnect. Reached: close 1009. */
     public static final int SUBSCRIBES_BYTES_MAX = 192 << 10;
 

@@ -7,7 +7,6 @@ import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.server.access.Caller;
@@ -163,15 +162,14 @@ final class EdgePresence {
         return presence.getForceJoinLeave() || wanted && presence.getJoinLeave();
     }
 
-    /** Stops a channel's joins and leaves if a newer token does not grant presence there. */
+    /** Stops a channel's joins and leaves if a newer token or the namespace's new options don't allow them. */
     void recheck(String channel) {
         Being being = channels.get(channel);
-        Caller caller = session.credential().caller();
-        if (being != null && being.needsPermission && caller != null) {
-            Error denied = caller.rights().mayContinue(Permission.PERMISSION_PRESENCE, channel);
-            if (denied != null && denied.getReason() == Reason.REASON_PERMISSION_DENIED) {
-                being.end();
-            }
+        if (being != null
+                && being.needsPermission
+                && ChannelRules.of(parts.shards(), channel)
+                        .hidesPresenceFrom(session.credential().caller())) {
+            being.end();
         }
     }
 

@@ -76,6 +76,9 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     /** Null unless the subscribe hook was asked. */
     private @Nullable SubscriptionHooks hooks;
 
+    /** Whether it rests on the client's own rights, and not on a token for the channel or the backend's order. */
+    private boolean byOwnRights;
+
     private Phase phase = Phase.STARTING;
     private int number;
     private @Nullable Subscription source;
@@ -226,6 +229,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
 
     /** @param needsApproval whether the channel's subscribe hook is asked, if it has one */
     void open(boolean needsApproval) {
+        byOwnRights = needsApproval;
         ChannelRules rules = ChannelRules.of(parts.shards(), channel());
         dev.skein.proto.edge.v1.Error refused = refusal(rules);
         if (refused != null) {
@@ -244,7 +248,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     }
 
     private void begin(ChannelRules rules) {
-        granted = rules.grant(request, terms.claims());
+        granted = rules.grant(session.credential().caller(), request, terms.claims());
         recovering = granted.recovers();
         if (recovering) {
             channels.answered(channel());
@@ -266,10 +270,10 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     }
 
     private dev.skein.proto.edge.v1.@Nullable Error refusal(ChannelRules rules) {
-        int bytes = ByteString.copyFromUtf8(channel()).size();
-        if (bytes > EdgeLimits.CHANNEL_BYTES_MAX) {
-            return Refusal.BAD_REQUEST.error(
-                    "channel: " + bytes + " bytes (expected: at most " + EdgeLimits.CHANNEL_BYTES_MAX + ")");
+        try {
+            fullName();
+        } catch (IllegalArgumentException invalid) {
+            return Refusal.BAD_REQUEST.error(String.valueOf(invalid.getMessage()));
         }
         if (request.getType() != 0) {
             return Refusal.NOT_AVAILABLE.error();
@@ -288,15 +292,12 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
         return terms.byServer() || terms.grant() != null;
     }
 
-    /** What the session's credential has against it; null: nothing. */
-    private @Nullable Error denial() {
-        Caller caller = session.credential().caller();
-        return caller == null ? null : caller.rights().mayContinue(Permission.PERMISSION_SUBSCRIBE, channel());
-    }
-
-    /** Whether the session's credential allows it no longer. */
+    /** Whether the session's credential or the namespace's options allow it no longer. */
     boolean isDenied() {
-        return !hasOwnTerms() && denial() != null;
+        Caller caller = session.credential().caller();
+        return byOwnRights
+                && terms.grant() == null
+                && ChannelRules.of(parts.shards(), channel()).closedTo(caller) != null;
     }
 
     private void start(Start.Builder start) {

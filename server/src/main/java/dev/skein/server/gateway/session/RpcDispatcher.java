@@ -28,7 +28,6 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import java.util.List;
-import java.util.function.Function;
 
 /** Checks and runs the {@link ReservedMethod}s, and passes other RPCs on to the hook. Used on the session's loop. */
 record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, SessionRooms rooms) {
@@ -147,7 +146,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, Sessi
                 read,
                 false,
                 () -> new FoldedHistories(parts, session.credential().requester())
-                        .unread(read, Function.identity(), request.getLocal(), user),
+                        .unread(read, request.getLocal(), user),
                 counts -> reply(commandId, counts));
     }
 

@@ -42,6 +42,7 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     private boolean mayEnd;
 
     private boolean checking;
+    private long checkedRevision = -1;
 
     SessionChannels(
             EdgeParts parts, SessionParts session, EdgePresence presence, Pump pump, Consumer<String> answered) {
@@ -153,6 +154,12 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
 
     /** Checks the subscriptions' terms in the user's time slice, because all of them can expire at once. */
     void tick() {
+        long revision =
+                ChannelRules.revision(parts.shards(), session.credential().caller());
+        if (revision != checkedRevision && !channels.isEmpty()) {
+            checkedRevision = revision;
+            sendInTurn(this::endDenied);
+        }
         if (mayEnd && !checking) {
             checking = true;
             sendInTurn(() -> check(List.copyOf(channels.values()).iterator()));
@@ -171,12 +178,12 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         }
     }
 
-    /** Ends those that the client's newest credential doesn't allow. */
+    /** Ends those that the client's newest credential or the namespace's new options don't allow. */
     void endDenied() {
         List.copyOf(channels.values()).stream()
                 .filter(EdgeSubscription::isDenied)
                 .forEach(EdgeSubscription::endByServer);
-        channels.keySet().forEach(presence::recheck);
+        List.copyOf(channels.keySet()).forEach(presence::recheck);
     }
 
     /** The subscriptions to a channel, under all of its names. */
@@ -223,8 +230,7 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         Caller caller = session.credential().caller();
         String channel = subscription.channel();
         return caller == null
-                ? ChannelRules.of(parts.shards(), channel).refusal(null, Permission.PERMISSION_PRESENCE, () -> true)
-                        == null
+                ? !ChannelRules.of(parts.shards(), channel).hidesPresenceFrom(null)
                 : caller.rights().maySeeViewers(channel) == null;
     }
 

@@ -63,8 +63,24 @@ class ChannelRulesTest {
     void historyThatIsOffIsNotAvailableToAnybody() {
         ChannelRules rules = rules(EdgeOptions.newBuilder().setHistory(EdgeClients.EDGE_CLIENTS_OFF));
         assertEquals(108, code(rules.refusal(null, Permission.PERMISSION_HISTORY, () -> true)));
-        assertFalse(rules.recovers());
-        assertEquals(new Granted(true, false, false, false), rules.grant(recovering(), ChannelClaims.NONE));
+        assertFalse(rules.recovers(null));
+        assertEquals(new Granted(true, false, false, false), rules.grant(null, recovering(), ChannelClaims.NONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNSPECIFIED, true, true",
+        "SUBSCRIBERS, true, true",
+        "USERS, false, true",
+        "SUBSCRIBED_USERS, false, true",
+        "NOBODY, false, false"
+    })
+    void onlyThoseWhoMayReadHistoryRecoverWhateverAnIssuerSays(EdgeWord who, boolean guest, boolean user) {
+        ChannelRules rules = rules(EdgeOptions.newBuilder().setHistory(who.clients()));
+
+        assertEquals(guest, rules.opensPastTo(""));
+        assertEquals(user, rules.opensPastTo("ann"));
+        assertEquals(guest, rules.grant(null, recovering(), claims(true, null)).recovers());
     }
 
     @Test
@@ -177,7 +193,7 @@ class ChannelRulesTest {
                 rules(EdgeOptions.newBuilder().setPositioning(at.grant()).setRecovery(on.grant()));
         assertEquals(
                 new Granted(positioned, recoverable, recoverable && request.getRecover(), false),
-                rules.grant(request, ChannelClaims.NONE));
+                rules.grant(null, request, ChannelClaims.NONE));
     }
 
     @Test
@@ -189,10 +205,10 @@ class ChannelRulesTest {
                 .setRecovery(EdgeGrant.EDGE_GRANT_ALWAYS)
                 .setPositioning(EdgeGrant.EDGE_GRANT_ALWAYS));
         SubscribeRequest nothing = SubscribeRequest.getDefaultInstance();
-        assertEquals(new Granted(true, true, true, false), never.grant(recovering(), claims(true, null)));
-        assertEquals(new Granted(true, false, false, false), never.grant(nothing, claims(null, true)));
-        assertEquals(new Granted(true, false, false, false), always.grant(nothing, claims(false, null)));
-        assertEquals(new Granted(false, false, false, false), always.grant(nothing, claims(false, false)));
+        assertEquals(new Granted(true, true, true, false), never.grant(null, recovering(), claims(true, null)));
+        assertEquals(new Granted(true, false, false, false), never.grant(null, nothing, claims(null, true)));
+        assertEquals(new Granted(true, false, false, false), always.grant(null, nothing, claims(false, null)));
+        assertEquals(new Granted(false, false, false, false), always.grant(null, nothing, claims(false, false)));
     }
 
     @Test
@@ -200,10 +216,10 @@ class ChannelRulesTest {
         SubscribeRequest request =
                 SubscribeRequest.newBuilder().setDelta("fossil").build();
         assertTrue(rules(EdgeOptions.newBuilder())
-                .grant(request, ChannelClaims.NONE)
+                .grant(null, request, ChannelClaims.NONE)
                 .differences());
         assertFalse(rules(EdgeOptions.newBuilder().setDifferences(EdgeGrant.EDGE_GRANT_NEVER))
-                .grant(request, ChannelClaims.NONE)
+                .grant(null, request, ChannelClaims.NONE)
                 .differences());
     }
 
@@ -213,7 +229,7 @@ class ChannelRulesTest {
         for (String channel : new String[] {"nowhere:x", "Bad Name:x", ""}) {
             ChannelRules rules = ChannelRules.of(empty, channel);
             assertEquals(0, code(rules, Permission.PERMISSION_SUBSCRIBE, "", false));
-            assertTrue(rules.recovers());
+            assertTrue(rules.recovers(null));
         }
     }
 
