@@ -1,8 +1,6 @@
 package dev.skein.client.internal.core;
 
 import dev.skein.client.PublishOptions;
-import dev.skein.proto.error.v1.Error;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A publish that waits for its answer. It keeps its place in its lane until the server has answered, even when the application has been told
@@ -46,10 +44,6 @@ public final class PendingPublish {
 
     /** The last request that had been sent when it came. */
     long lastRequestBefore;
-
-    /** The server's last temporary refusal, to explain a timeout. */
-    @Nullable
-    Error lastRefusal;
 
     public PendingPublish(
             Channel channel,

@@ -3,8 +3,10 @@ package dev.skein.client.internal.core;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.proto.error.v1.Error;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Ends what has waited too long. One timer serves all publishes; it is moved only for one that ends before all that came earlier. */
@@ -53,60 +55,54 @@ final class PublishDeadlines {
     private void sweep() {
         sweep = null;
         long now = timers.nanoTime();
-        table.removeHomelessIf(publish -> expireUnsent(publish, now));
+        table.removeHomelessIf(publish -> expireUnsent(publish, Optional.empty(), now));
         for (PublishLane lane : table.lanes()) {
-            lane.removeWaitingIf(publish -> expireUnsent(publish, now));
-            lane.numbered().forEach(publish -> expireSent(publish, now));
+            lane.removeWaitingIf(publish -> expireUnsent(publish, lane.refusalBefore(publish), now));
+            lane.numbered().forEach(publish -> expireSent(publish, lane.refusalBefore(publish), now));
         }
     }
 
-    private boolean expireUnsent(PendingPublish publish, long now) {
+    private boolean expireUnsent(PendingPublish publish, Optional<Error> refusal, long now) {
         if (publish.deadlineNanos > now) {
             sweepBy(publish.deadlineNanos);
             return false;
         }
-        outcomes.end(publish, neverSent());
+        outcomes.end(publish, neverSent(refusal));
         return true;
     }
 
     /** It stays in its lane: those behind it can be taken only after it. */
-    private void expireSent(PendingPublish publish, long now) {
+    private void expireSent(PendingPublish publish, Optional<Error> refusal, long now) {
         if (publish.settled || publish.failed) {
             return;
         }
         if (publish.deadlineNanos > now) {
             sweepBy(publish.deadlineNanos);
         } else {
-            outcomes.fail(publish, noAnswer(publish));
+            outcomes.fail(publish, noAnswer(refusal));
         }
     }
 
-    private SkeinException neverSent() {
-        String why = unsentBecause.isEmpty()
-                ? "; the node is overloaded, or " + Failures.QUORUM_HINT
-                : "; no session: " + unsentBecause;
+    private SkeinException neverSent(Optional<Error> refusal) {
+        String why = cause(refusal).orElse("the node is overloaded, or " + Failures.QUORUM_HINT);
         return new SkeinException(
                 Reason.DEADLINE,
-                "the timeout passed before the publish could be sent" + why,
+                "the timeout passed before the publish could be sent; " + why,
                 RetryAdvice.SAFE,
                 Map.of());
     }
 
-    private SkeinException noAnswer(PendingPublish publish) {
+    private SkeinException noAnswer(Optional<Error> refusal) {
         return PublishDesk.uncertain(
                 Reason.OUTCOME_UNKNOWN,
                 "the publish was not acknowledged within its timeout and may still be stored; "
-                        + whyUnanswered(publish));
+                        + cause(refusal).orElse(Failures.QUORUM_HINT));
     }
 
-    private String whyUnanswered(PendingPublish publish) {
-        if (!unsentBecause.isEmpty()) {
-            return "no session: " + unsentBecause;
-        }
-        return publish.lastRefusal == null
-                ? Failures.QUORUM_HINT
-                : "last response: "
-                        + Failures.afterTimeout(Failures.of(publish.lastRefusal))
-                                .getMessage();
+    private Optional<String> cause(Optional<Error> refusal) {
+        return unsentBecause.isEmpty()
+                ? refusal.map(error -> "last response: "
+                        + Failures.afterTimeout(Failures.of(error)).getMessage())
+                : Optional.of("no session: " + unsentBecause);
     }
 }

@@ -487,8 +487,10 @@ final class PublishDesk {
     }
 
     private void retry(Attempt attempt, Error error) {
-        if (error.getReason() != dev.skein.proto.error.v1.Reason.REASON_SEQUENCE_GAP) {
-            attempt.publishes.forEach(publish -> publish.lastRefusal = error);
+        switch (error.getReason()) {
+            // These only follow from the refusal of an earlier attempt.
+            case REASON_SEQUENCE_GAP, REASON_UNKNOWN_PRODUCER -> {}
+            default -> attempt.lane.refused(error, lastRequestId);
         }
         attempt.lane.retry(timers.nanoTime(), Duration.ofMillis(error.getRetryAfterMs()));
     }

@@ -75,6 +75,11 @@ final class PublishLane {
 
     private long dueNanos = Long.MAX_VALUE;
 
+    /** The server's last temporary refusal, and the last request that had been sent when it came. */
+    private @Nullable Error lastRefusal;
+
+    private long lastRequestBeforeRefusal;
+
     /** The desk's: it stands in the queue of lanes to look at. */
     boolean queued;
 
@@ -196,6 +201,17 @@ final class PublishLane {
         waiting.removeIf(publish -> publish.settled);
         removeSettled();
         return followers;
+    }
+
+    /** Remembers a temporary refusal. It holds up every publish of the lane, also those that were not sent. */
+    void refused(Error error, long lastRequestId) {
+        lastRefusal = error;
+        lastRequestBeforeRefusal = lastRequestId;
+    }
+
+    /** The last refusal that has held up a publish, to explain its timeout. */
+    Optional<Error> refusalBefore(PendingPublish publish) {
+        return Optional.ofNullable(lastRefusal).filter(_ -> lastRequestBeforeRefusal >= publish.lastRequestBefore);
     }
 
     /** What is open of the attempt has to be sent again. */

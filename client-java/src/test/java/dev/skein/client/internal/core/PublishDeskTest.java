@@ -13,6 +13,7 @@ import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.SessionLimits;
 import dev.skein.wire.Errors;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -327,6 +328,38 @@ class PublishDeskTest extends PublishDeskScenario {
         assertFalse(failure(waiting).outcomeUnknown());
         attach();
         assertEquals(List.of(), link.takePublishes());
+    }
+
+    @Test
+    void publishesThatTimeOutBehindALimitNameIt() {
+        start();
+        List<PublishResult.Several> results = new ArrayList<>(publish(1, 1));
+        List<Publish> sent = link.takePublishes();
+        refuse(sent.get(0), dev.skein.proto.error.v1.Reason.REASON_QUOTA_EXCEEDED, Map.of());
+        refuse(sent.get(1), dev.skein.proto.error.v1.Reason.REASON_UNKNOWN_PRODUCER, Map.of());
+        results.addAll(publish(PublishLane.WINDOW));
+
+        clock.advance(TIMEOUT.plusSeconds(1));
+
+        assertEquals(Reason.DEADLINE, failure(results.getLast()).reason());
+        for (PublishResult.Several result : results) {
+            String text = failure(result).getMessage();
+            assertTrue(text.endsWith("last response: QUOTA_EXCEEDED: refused"), text);
+        }
+    }
+
+    @Test
+    void aLimitThatEndedBeforeAPublishDoesNotExplainItsTimeout() {
+        start();
+        publish(1);
+        refuse(link.takePublishes().getFirst(), dev.skein.proto.error.v1.Reason.REASON_QUOTA_EXCEEDED, Map.of());
+        clock.advance(Duration.ofSeconds(1));
+        accept(link.takePublishes().getFirst(), false);
+        CompletableFuture<?> later = publish(1).getFirst();
+
+        clock.advance(TIMEOUT.plusSeconds(1));
+
+        assertTrue(failure(later).getMessage().endsWith(Failures.QUORUM_HINT));
     }
 
     @Test
