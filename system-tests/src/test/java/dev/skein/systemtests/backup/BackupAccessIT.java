@@ -26,8 +26,17 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.LocalStorage;
+import dev.skein.proto.backup.v1.BackupGrpc;
+import dev.skein.proto.backup.v1.ExportKeysRequest;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.testing.TestNodes;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,10 +102,39 @@ class BackupAccessIT {
                 Reason.PERMISSION_DENIED,
                 connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy.withKeys(true)));
         await(root.admin().revokeSubject("eve"));
-        await(root.backups().create(backup, DEFAULT));
+        await(backer.create(backup, DEFAULT));
+        // Without the revocation, the restored messages would be open to eve's tokens.
+        assertFails(Reason.PERMISSION_DENIED, restorer.restore(backup, copy));
         assertEquals(
-                List.of("token revocations are not restored: that needs the permission admin"),
-                await(restorer.restore(backup, copy)).notes());
+                List.of(),
+                await(connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy))
+                        .notes());
+    }
+
+    @Test
+    void thePermissionToRestoreDoesNotReadKeys() {
+        for (CreatedKey key : List.of(key(RESTORE), key(RESTORE, ADMIN))) {
+            ManagedChannel channel = Grpc.newChannelBuilder(node.clientAddress(), InsecureChannelCredentials.create())
+                    .intercept(MetadataUtils.newAttachHeadersInterceptor(authorization(key)))
+                    .build();
+            try {
+                BackupGrpc.BackupBlockingStub stub = BackupGrpc.newBlockingStub(channel);
+                ExportKeysRequest.Builder request =
+                        ExportKeysRequest.newBuilder().setPaged(true);
+
+                StatusRuntimeException refused =
+                        assertThrows(StatusRuntimeException.class, () -> stub.exportKeys(request.build()));
+
+                assertEquals(Status.Code.PERMISSION_DENIED, refused.getStatus().getCode());
+                assertEquals(
+                        0,
+                        stub.exportKeys(request.setWithoutKeys(true).build())
+                                .getKeys()
+                                .getKeysCount());
+            } finally {
+                channel.shutdownNow();
+            }
+        }
     }
 
     @Test
@@ -106,7 +144,7 @@ class BackupAccessIT {
         CreatedKey revoked = key(PUBLISH);
         await(root.backups().create(backup, DEFAULT.withKeys(true)));
         await(root.admin().revokeKey(revoked.key().id()));
-        await(root.backups().create(second, DEFAULT));
+        await(connect(key(BACKUP).text()).backups().create(second, DEFAULT));
         BackupDirectory.open(new LocalStorage(second))
                 .lastIncrement()
                 .readKeys(page -> assertEquals(0, page.getKeysCount()));
@@ -138,7 +176,7 @@ class BackupAccessIT {
     }
 
     @Test
-    void anIncrementWithoutAdminHidesNoEarlierErasure() {
+    void anIncrementWithoutRevocationsHidesNoEarlierErasure() {
         await(root.admin()
                 .createNamespace(NamespaceSpec.named("gone").withShards(1).withChanges()));
         root.blocking().publish("gone:erased", OutgoingMessage.of("private").withUser("zed"));
@@ -147,7 +185,7 @@ class BackupAccessIT {
         Instant until = SingleNodeBackups.moment();
         await(root.erasure().eraseUser("zed", "", Duration.ofMinutes(2), progress -> {}));
         await(root.backups().create(backup, gone));
-        await(connect(key(BACKUP).text()).backups().create(backup, gone));
+        EarlierIncrements.addWithoutRevocations(backup);
 
         RestoreOptions undo =
                 RestoreOptions.defaults().withNewName("undone").withUntil(until).withUndoRemovals(true);
@@ -167,6 +205,12 @@ class BackupAccessIT {
     private static CreatedKey key(Permission... permissions) {
         List<Capability> capabilities = List.of(new Capability("*", List.of(permissions)));
         return await(root.admin().createKey(new KeySpec("test", capabilities, Quota.unlimited(), Optional.empty())));
+    }
+
+    private static Metadata authorization(CreatedKey key) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + key.text());
+        return headers;
     }
 
     private static SkeinClient connect(String key) {

@@ -17,12 +17,15 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.AccessKey;
 import dev.skein.client.admin.Capability;
 import dev.skein.client.admin.KeySpec;
+import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
 import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.PruneReport;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,10 +53,11 @@ class DisasterIT {
     Path data;
 
     @Test
-    void anIncrementOfTheRebuiltClusterDoesNotHideTheEarlierKeys() throws IOException {
+    void aRebuiltClusterNeitherContinuesNorEmptiesTheBackup() throws IOException {
         try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data)) {
             String kept;
             try (SkeinClient client = connect(cluster, cluster.nodes())) {
+                publish(client, "a", "kept");
                 kept = createKey(client);
                 String revoked = createKey(client);
                 await(client.backups().create(backup, WITH_KEYS));
@@ -65,8 +70,13 @@ class DisasterIT {
             cluster.start(cluster.nodes());
             cluster.awaitAllLed();
             try (SkeinClient client = connect(cluster, cluster.nodes())) {
-                await(client.backups().create(backup, WITH_KEYS));
-                RestoreOptions keys = RestoreOptions.defaults().withKeys(true);
+                assertOtherCluster(() -> await(client.backups().create(backup, WITH_KEYS)));
+
+                EarlierIncrements.addOfRebuiltCluster(
+                        backup, await(client.admin().namespaces()));
+                assertOtherCluster(this::prune);
+                RestoreOptions keys =
+                        RestoreOptions.defaults().withNamespace("default").withKeys(true);
 
                 RestoreReport latest = await(client.backups().restore(backup, keys.withNewName("latest")));
                 assertTrue(latest.notes().toString().contains("are left out (1)"), latest::toString);
@@ -77,7 +87,34 @@ class DisasterIT {
                 assertEquals(
                         List.of(kept),
                         await(client.admin().keys()).stream().map(AccessKey::id).toList());
+                assertEquals("kept", texts(client, "earlier:a"));
+
+                // The rebuilt cluster's own namespace of that name is no copy of the lost one. A restore is.
+                await(client.backups().create(backup, WITH_KEYS));
+                assertOtherCluster(this::prune);
+                deleteDefault(client);
+                await(client.backups()
+                        .restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true)));
+                await(client.backups().create(backup, WITH_KEYS));
+                prune();
+                await(client.backups().restore(backup, keys.withNewName("pruned")));
+                assertEquals("kept", texts(client, "pruned:a"));
             }
+        }
+    }
+
+    @Test
+    void aClusterThatHasReplacedAllItsNamespacesContinuesTheBackup() throws IOException {
+        try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data);
+                SkeinClient client = connect(cluster, cluster.nodes())) {
+            publish(client, "a", "deleted");
+            await(client.backups().create(backup, BackupOptions.defaults()));
+            deleteDefault(client);
+            await(client.admin().createNamespace(NamespaceSpec.named("other").withShards(1)));
+
+            await(client.backups().create(backup, BackupOptions.defaults()));
+
+            assertEquals(1, prune().messagesRemoved());
         }
     }
 
@@ -130,6 +167,24 @@ class DisasterIT {
             assertEquals("kept", texts(client, "copy:a"));
             assertTrue(report.notes().toString().contains("copy has the home region eu"), report::toString);
         }
+    }
+
+    private static void deleteDefault(SkeinClient client) {
+        await(client.admin()
+                .deleteNamespace(
+                        "default",
+                        await(client.admin().previewDeleteNamespace("default"))
+                                .namespace()
+                                .epoch()));
+    }
+
+    private PruneReport prune() {
+        return BackupPruner.prune(backup, SingleNodeBackups.moment(), _ -> {});
+    }
+
+    private static void assertOtherCluster(Executable command) {
+        BackupException refused = assertThrows(BackupException.class, command);
+        assertEquals(BackupException.Problem.OTHER_CLUSTER, refused.problem(), refused::toString);
     }
 
     private static String createKey(SkeinClient client) {

@@ -1,14 +1,18 @@
 package dev.skein.systemtests.backup;
 
+import static dev.skein.client.BlockingClient.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Reason;
+import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +61,28 @@ class ResumedRestoreIT extends SingleNodeBackups {
 
         assertTrue(report.notes().toString().contains("continues with the time"), report::toString);
         assertEquals(20, client.blocking().describeChannel("timed-copy:a").lastSerial());
+    }
+
+    @Test
+    void anErasureAfterTheBackupAppliesAndEndsAnInterruptedRestore() {
+        createNamespace(NamespaceSpec.named("rooms").withShards(1).withParticipants());
+        changeRoom("rooms:a", RoomChange.create(), RoomChange.add("zed"));
+        write("rooms:a", "ann", "kept");
+        write("rooms:a", "zed", "private");
+        create("rooms");
+        fill("begun");
+        RestoreOptions begun = RESTORE.withNamespace("begun").withNewName("begun-copy");
+        interrupt(begun);
+        await(client.erasure().eraseUser("zed", "", Duration.ofMinutes(2), _ -> {}));
+
+        restore(RESTORE.withNamespace("rooms").withNewName("rooms-copy"));
+
+        String texts = Histories.texts(client, "rooms-copy:a");
+        assertTrue(texts.contains("kept") && !texts.contains("private"), texts);
+        assertEquals(List.of("ann"), users(ParticipantQuery.of("rooms-copy:a")));
+        assertEquals(
+                Reason.ALREADY_EXISTS,
+                assertThrows(SkeinException.class, () -> restore(begun)).reason());
     }
 
     /** Several batches of a restore. */

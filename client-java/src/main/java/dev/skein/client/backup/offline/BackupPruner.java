@@ -20,7 +20,8 @@ public final class BackupPruner {
      * the last of them shows as deleted, superseded, expired or trimmed. Restores to that time or later are not affected,
      * also if pruning is interrupted.
      *
-     * @throws BackupException if a file cannot be read or written
+     * @throws BackupException if a file cannot be read or written, or if a namespace that was lost with its cluster
+     *     would be dropped
      */
     public static PruneReport prune(Path directory, Instant keepFrom, Consumer<BackupProgress> progress) {
         return new PruneRun(new LocalStorage(directory), keepFrom, progress).run();

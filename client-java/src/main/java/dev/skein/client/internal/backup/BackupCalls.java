@@ -71,9 +71,12 @@ final class BackupCalls {
         await(this.<RecordBackupResponse>send(calls, (stub, answer) -> stub.recordBackup(request, answer)));
     }
 
-    ExportKeysResponse exportKeys(int page) {
-        var request =
-                ExportKeysRequest.newBuilder().setPaged(true).setPage(page).build();
+    ExportKeysResponse exportKeys(int page, boolean withKeys) {
+        var request = ExportKeysRequest.newBuilder()
+                .setPaged(true)
+                .setPage(page)
+                .setWithoutKeys(!withKeys)
+                .build();
         return await(send(calls, (stub, answer) -> stub.exportKeys(request, answer)));
     }
 

@@ -16,6 +16,7 @@ import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
 import dev.skein.proto.backup.v1.ExportRequest;
+import dev.skein.proto.backup.v1.FileDigest;
 import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
@@ -68,7 +69,7 @@ final class BackupRun {
                     namespaces.stream().filter(each -> !each.hasBackupMs()).toList(),
                     0);
         }
-        Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
+        Stream<Keys> keys = new CredentialCopy(calls, options.keys()).export();
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
             if (writer.backup().catalog().getIncrements() > 0) {
                 BackupDirectory backup = writer.backup();
@@ -85,9 +86,13 @@ final class BackupRun {
             if (cluster.hasControl()) {
                 manifest.setControl(cluster.getControl());
             }
-            keys.map(pages -> increment.writeKeys(
-                            target -> LostRevocations.addTo(pages, writer.backup(), cluster.getTimeMs(), target)))
-                    .ifPresent(options.keys() ? manifest::setKeys : manifest::setRevocations);
+            FileDigest listed = increment.writeKeys(
+                    target -> LostRevocations.addTo(keys, writer.backup(), cluster.getTimeMs(), target));
+            if (options.keys()) {
+                manifest.setKeys(listed);
+            } else {
+                manifest.setRevocations(listed);
+            }
             Iterator<ShardRecord> copied =
                     runAll(copies(increment, namespaces, latest)).iterator();
             List<NamespaceRecord> records = new ArrayList<>();

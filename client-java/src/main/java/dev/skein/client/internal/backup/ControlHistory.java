@@ -22,11 +22,26 @@ final class ControlHistory {
     private ControlHistory() {}
 
     /**
-     * Refuses a node whose state precedes the last increment's, because a restore takes that for the newest.
+     * Refuses a node of another cluster, or one whose state precedes the last increment's. A restore would take that
+     * state for the newest, and pruning would drop the namespaces that it lacks.
      *
      * @param epochs of the namespaces in all increments
      */
     static void checkFollows(Manifest last, BeginBackupResponse node, Supplier<Set<Long>> epochs) {
+        boolean same = sharesStorage(last.getControl(), node.getControl()) || sharesNamespace(node, epochs.get());
+        // A node that has restarted without a quorum may have no state yet.
+        if (same || (node.getNamespacesList().isEmpty() && node.getWithoutControlLeader())) {
+            checkNotBehind(last, node);
+        }
+        if (!same) {
+            throw new BackupException(
+                    BackupException.Problem.OTHER_CLUSTER,
+                    "the backup is of an earlier cluster with the same configuration: this one has none of its"
+                            + " namespaces or disks. Restore from it, and use another directory for new backups");
+        }
+    }
+
+    private static void checkNotBehind(Manifest last, BeginBackupResponse node) {
         ControlPosition known = last.getControl();
         ControlPosition now = node.getControl();
         if (!node.hasControl()
@@ -36,7 +51,7 @@ final class ControlHistory {
         }
         boolean missed = known.getRecoveriesCount() > 0
                 && !now.getRecoveriesList().contains(known.getRecoveriesList().getLast());
-        if ((!missed && now.getVersion() >= known.getVersion()) || isRebuilt(node, epochs.get())) {
+        if (!missed && now.getVersion() >= known.getVersion()) {
             return;
         }
         if (missed) {
@@ -51,19 +66,23 @@ final class ControlHistory {
         throw new SkeinException(Reason.READ_NOT_CONFIRMED, text, RetryAdvice.NEVER, Map.of());
     }
 
-    /**
-     * A cluster that was built again from the same configuration has the same id, but other namespaces. A node that has
-     * restarted without a quorum may list none.
-     */
-    private static boolean isRebuilt(BeginBackupResponse node, Set<Long> epochs) {
-        return !(node.getNamespacesList().isEmpty() && node.getWithoutControlLeader())
-                && node.getNamespacesList().stream().noneMatch(each -> epochs.contains(each.getEpoch()));
+    private static boolean sharesStorage(ControlPosition one, ControlPosition other) {
+        return !Collections.disjoint(one.getStoragesList(), other.getStoragesList());
     }
 
-    /** Whether the cluster may have been built again between two increments. */
+    /** A backup that lists no namespace has nothing to lose. */
+    private static boolean sharesNamespace(BeginBackupResponse node, Set<Long> epochs) {
+        return epochs.isEmpty()
+                || node.getNamespacesList().stream().anyMatch(each -> epochs.contains(each.getEpoch()))
+                || !Collections.disjoint(node.getRestoringMap().values(), epochs);
+    }
+
+    /** Whether the cluster may have been built again between two increments, which releases before 0.3.0 allowed. */
     static boolean isRebuiltBetween(Manifest earlier, Manifest later) {
-        return Collections.disjoint(
-                earlier.getExistingMap().values(), later.getExistingMap().values());
+        return !sharesStorage(earlier.getControl(), later.getControl())
+                && Collections.disjoint(
+                        earlier.getExistingMap().values(),
+                        later.getExistingMap().values());
     }
 
     /** Whether the cluster may have lost state between two increments, by a recovery or by being built again. */

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Copies API keys on request, and revocations whenever the caller may: without them, a revoked token could read the
+ * Copies API keys on request, and always the revocations and erased users: without them, a revoked token could read the
  * restored messages in a new cluster. One page is in memory at a time.
  */
 final class CredentialCopy {
@@ -37,21 +37,16 @@ final class CredentialCopy {
         this.withKeys = withKeys;
     }
 
-    /** Fetches the first page now, and the others as they are read. Empty if the caller may not read revocations. */
-    Optional<Stream<Keys>> export() {
-        try {
-            return Optional.of(Stream.iterate(
-                            Optional.of(calls.exportKeys(0)),
-                            Optional::isPresent,
-                            page -> page.map(ExportKeysResponse::getNextPage)
-                                    .filter(next -> next != 0)
-                                    .map(calls::exportKeys))
-                    .map(page -> page.orElseThrow().getKeys())
-                    .map(keys -> withKeys ? keys : keys.toBuilder().clearKeys().build()));
-        } catch (SkeinException failed) {
-            tolerateDenial(failed);
-            return Optional.empty();
-        }
+    /** Fetches the first page now, and the others as they are read. A node before 0.3.0 always sends the keys. */
+    Stream<Keys> export() {
+        return Stream.iterate(
+                        Optional.of(calls.exportKeys(0, withKeys)),
+                        Optional::isPresent,
+                        page -> page.map(ExportKeysResponse::getNextPage)
+                                .filter(next -> next != 0)
+                                .map(next -> calls.exportKeys(next, withKeys)))
+                .map(page -> page.orElseThrow().getKeys())
+                .map(keys -> withKeys ? keys : keys.toBuilder().clearKeys().build());
     }
 
     /** Checks the file before the cluster is changed. The keys of an earlier increment may have been revoked since. */
@@ -71,29 +66,23 @@ final class CredentialCopy {
      */
     int restore(BackupDirectory backup, Increment last, long untilMillis, Consumer<String> note) {
         if (!last.hasRevocations()) {
-            note.accept(
-                    "token revocations are not restored: the last increment was created by an earlier release, or without the permission admin");
+            note.accept("token revocations are not restored: the last increment was created by an earlier release");
         } else if (last.revocationsIncrement() < backup.catalog().getIncrements()) {
             note.accept("token revocations are those of increment "
                     + last.revocationsIncrement()
-                    + ": the later ones were created by an earlier release, or without the permission admin");
+                    + ": the later ones were created by an earlier release");
         }
         List<HashedKey> keys = new ArrayList<>(withKeys ? LostKeys.of(backup, untilMillis, note) : List.of());
-        try {
-            last.readKeys(page -> {
-                keys.addAll(withKeys ? page.getKeysList() : List.of());
-                int size = page.getRevocationsCount() > REVOCATIONS_PER_CALL ? REVOCATIONS_PER_CALL : RECORDS_PER_CALL;
-                portions(page.getRevocationsList(), size)
-                        .forEach(some -> calls.importKeys(
-                                Keys.newBuilder().addAllRevocations(some).build()));
-                portions(page.getErasedUsersList(), REVOCATIONS_PER_CALL)
-                        .forEach(some -> calls.importKeys(
-                                Keys.newBuilder().addAllErasedUsers(some).build()));
-            });
-        } catch (SkeinException failed) {
-            tolerateDenial(failed);
-            note.accept("token revocations are not restored: that needs the permission admin");
-        }
+        last.readKeys(page -> {
+            keys.addAll(withKeys ? page.getKeysList() : List.of());
+            int size = page.getRevocationsCount() > REVOCATIONS_PER_CALL ? REVOCATIONS_PER_CALL : RECORDS_PER_CALL;
+            portions(page.getRevocationsList(), size)
+                    .forEach(some -> calls.importKeys(
+                            Keys.newBuilder().addAllRevocations(some).build()));
+            portions(page.getErasedUsersList(), REVOCATIONS_PER_CALL)
+                    .forEach(some -> calls.importKeys(
+                            Keys.newBuilder().addAllErasedUsers(some).build()));
+        });
         int added = 0;
         for (List<HashedKey> some : portions(keys, RECORDS_PER_CALL)) {
             ImportKeysResponse response =
@@ -120,11 +109,5 @@ final class CredentialCopy {
             portions.add(all.subList(from, Math.min(all.size(), from + size)));
         }
         return portions;
-    }
-
-    private void tolerateDenial(SkeinException failed) {
-        if (withKeys || failed.reason() != Reason.PERMISSION_DENIED) {
-            throw failed;
-        }
     }
 }

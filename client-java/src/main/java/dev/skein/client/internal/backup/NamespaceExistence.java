@@ -63,6 +63,8 @@ final class NamespaceExistence {
             why = "a forced recovery lost its creation";
         } else if (deletion.isPresent() && existsIn(manifests.getFirst())) {
             why = "it had been deleted before a forced recovery, which undid that";
+        } else if (rebuilt) {
+            why = "it was deleted, or lost with its cluster";
         }
         return name + " is left out, because " + why + "; name it to restore it";
     }

@@ -53,6 +53,7 @@ public final class PruneRun {
                 storage, BackupDirectory.open(storage).catalog().getClusterId())) {
             PruneReport report = writer.backup().read(backup -> {
                 List<Increment> old = oldIncrements(backup);
+                UnrecordedDeletions.refuse(backup, old);
                 Increment last = old.getLast();
                 boolean due = isOld(last)
                         && last.manifest().getIncrement() != backup.catalog().getBase();

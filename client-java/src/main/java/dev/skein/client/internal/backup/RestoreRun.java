@@ -75,17 +75,15 @@ final class RestoreRun {
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
                 .sum();
-        ErasedUsers erased = new ErasedUsers(listing);
-        boolean current = erased.isRecorded()
+        boolean current = point.erased().isRecorded()
                 && listing.revocationsIncrement() == backup.catalog().getIncrements();
         if (options.until().isPresent() && !current) {
-            notes.add(
-                    "messages of users who were erased after the restored time can come back, so erase them again: the last increment"
-                            + " was created below feature level 8, or without the permission admin");
+            notes.add("messages of users whom another cluster erased after the restored time can come back, so erase"
+                    + " them again: the last increment has no list of erased users");
         }
         List<RestoreReport.Namespace> restored = new ArrayList<>();
         for (int i = 0; i < plans.size(); i++) {
-            restored.add(fill(point, plans.get(i), erased, fileBytes));
+            restored.add(fill(point, plans.get(i), fileBytes));
         }
         for (int i = 0; i < plans.size(); i++) {
             finish(point, plans.get(i), requests.get(i), letters);
@@ -166,7 +164,7 @@ final class RestoreRun {
         }
     }
 
-    private RestoreReport.Namespace fill(RestorePoint point, RestorePlan plan, ErasedUsers erased, long fileBytes) {
+    private RestoreReport.Namespace fill(RestorePoint point, RestorePlan plan, long fileBytes) {
         BeginRestoreRequest request = request(point, plan);
         BeginRestoreResponse begun = calls.beginRestore(request);
         Namespace namespace = begun.getNamespace();
@@ -175,7 +173,7 @@ final class RestoreRun {
         long supersedeFromMillis = point.options().undoRemovals() ? plan.gapsCompleteMillis() : Long.MAX_VALUE;
         long messages = namespace.getRestoring()
                 ? new NamespaceImport(plan, new TargetShards(calls, namespace, supersedeFromMillis), meter, fileBytes)
-                        .run(RestorePlan.untilMillis(point.options()), erased, losses)
+                        .run(RestorePlan.untilMillis(point.options()), point.erased(), losses)
                 : 0;
         notes.addAll(plan.notes());
         notes.addAll(losses.notes());

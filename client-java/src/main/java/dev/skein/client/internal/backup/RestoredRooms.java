@@ -87,7 +87,7 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
         }
         channel.getParticipantsList().stream()
                 .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
-                .filter(each -> !erased.isErasedSince(each.getUser(), sinceMillis(file, each)))
+                .filter(each -> !erased.isErased(each.getUser(), each.getJoinedMs(), sinceMillis(file, each)))
                 .forEach(part::addParticipants);
         if (part.hasRoom() || part.getParticipantsCount() > 0) {
             target.accept(part.build());

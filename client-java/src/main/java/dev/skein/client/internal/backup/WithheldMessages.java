@@ -60,15 +60,15 @@ final class WithheldMessages {
      * @param inGap whether it is restored despite a gap. An erasure did not find it, so no gap tells of that erasure
      */
     boolean withholds(MessageRun run, int ordinal, boolean inGap) throws InvalidProtocolBufferException {
-        long sinceMillis = inGap ? run.getTimeMs() : Math.max(coveredMillis, run.getTimeMs());
-        if (undone.isEmpty() && !late.removesMessages() && !erased.anySince(sinceMillis)) {
+        long covered = inGap ? 0 : coveredMillis;
+        if (undone.isEmpty() && !late.removesMessages() && !erased.mayBeErased(run.getTimeMs(), covered)) {
             return false;
         }
         String channel = run.getChannel();
         long serial = run.getFirstSerial() + ordinal;
         MessageBody body = MessageBody.parseFrom(run.getBodies(ordinal));
         boolean ofErasedUser =
-                Authors.erasedWith(body).stream().anyMatch(user -> erased.isErasedSince(user, sinceMillis));
+                Authors.erasedWith(body).stream().anyMatch(user -> erased.isErased(user, run.getTimeMs(), covered));
         if (ofErasedUser
                 || late.removes(channel, serial, body.getChange())
                 || hasLostTarget(channel, body.getChange())) {

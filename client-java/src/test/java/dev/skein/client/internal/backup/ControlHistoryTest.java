@@ -19,6 +19,7 @@ class ControlHistoryTest {
 
     private static final long EPOCH = 7;
     private static final long EARLIER_EPOCH = 6;
+    private static final long STORAGE = 1;
 
     private final Manifest last = last();
 
@@ -40,8 +41,23 @@ class ControlHistoryTest {
     }
 
     @Test
-    void aClusterThatWasBuiltAgainMayContinueTheBackup() {
-        assertDoesNotThrow(() -> check(node(8).build()));
+    void aClusterThatWasBuiltAgainIsRefusedWhateverItsVersion() {
+        BeginBackupResponse.Builder node = node(8).setControl(last.getControl());
+        node.getControlBuilder().clearStorages().addStorages(STORAGE + 1);
+
+        assertEquals(
+                BackupException.Problem.OTHER_CLUSTER,
+                assertThrows(BackupException.class, () -> check(node.build())).problem());
+    }
+
+    @Test
+    void aClusterContinuesWithOneOfItsNamespacesOrOneOfItsDisks() {
+        BeginBackupResponse.Builder otherDisks =
+                node(EPOCH).setControl(last.getControl().toBuilder().clearStorages());
+        BeginBackupResponse.Builder otherNamespaces = node(8).setControl(last.getControl());
+
+        assertDoesNotThrow(() -> check(otherDisks.build()));
+        assertDoesNotThrow(() -> check(otherNamespaces.build()));
     }
 
     @Test
@@ -78,6 +94,7 @@ class ControlHistoryTest {
         Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(2_000).putExisting("chat", EPOCH);
         manifest.getControlBuilder()
                 .setVersion(50)
+                .addStorages(STORAGE)
                 .setRecordsRecoveries(true)
                 .addRecoveriesBuilder()
                 .setTimeMs(1_000);

@@ -1,5 +1,6 @@
 package dev.skein.server.admin.backup;
 
+import com.google.common.hash.Hashing;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BackupGrpc;
@@ -22,6 +23,7 @@ import dev.skein.proto.backup.v1.RecordBackupRequest;
 import dev.skein.proto.backup.v1.RecordBackupResponse;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.RecordBackup;
 import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
@@ -84,6 +86,13 @@ public final class BackupServices implements AutoCloseable {
                 .setVersion(state.getVersion())
                 .addAllRecoveries(state.getRecoveriesList())
                 .setRecordsRecoveries(FeatureGate.level(state) >= FeatureLevel.CROWDS);
+        for (NodeRecord node : state.getNodesList()) {
+            if (!node.getStorageId().isEmpty()) {
+                byte[] id = node.getStorageId().toByteArray();
+                response.getControlBuilder()
+                        .addStorages(Hashing.sha256().hashBytes(id).asLong());
+            }
+        }
         for (Namespace namespace : state.getNamespacesList()) {
             if (namespace.getRestoring()) {
                 response.putRestoring(namespace.getSpec().getName(), namespace.getEpoch());

@@ -3,6 +3,7 @@ package dev.skein.server.admin.backup;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.backup.v1.ExportKeysRequest;
 import dev.skein.proto.backup.v1.ExportKeysResponse;
@@ -24,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Copies API keys, token revocations and erased users out of the control state, and into it. Thread-safe. */
 final class KeyCopies {
@@ -45,7 +48,10 @@ final class KeyCopies {
     }
 
     ExportKeysResponse export(ExportKeysRequest request) {
-        requireRightTo(List.of());
+        if (!request.getWithoutKeys()) {
+            require(caller -> caller.mayOperate(Permission.PERMISSION_BACKUP));
+            require(Caller::mayOperate);
+        }
         ControlState state = replication.control();
         Revocations.Listing listing = Revocations.list(state, request.getPage(), time.wallMillis());
         Checks.check(
@@ -57,7 +63,7 @@ final class KeyCopies {
                 .addAllRevocations(request.getPaged() ? listing.ofCredentials() : listing.ofTokens())
                 .addAllErasedUsers(listing.ofErasedUsers())
                 .setRecordsErasures(FeatureGate.level(state) >= FeatureLevel.IDENTITY);
-        if (request.getPage() == 0) {
+        if (request.getPage() == 0 && !request.getWithoutKeys()) {
             for (StoredKey key : state.getKeysList()) {
                 keys.addKeysBuilder()
                         .setKey(key.getKey())
@@ -71,9 +77,11 @@ final class KeyCopies {
                 .build();
     }
 
-    /** A key that the cluster has, or has revoked, stays as it is. */
+    /** A key that the cluster has, or has revoked, stays as it is. A caller adds only keys that it could create. */
     CompletableFuture<ImportKeysResponse> add(Keys keys) {
-        requireRightTo(keys.getKeysList());
+        require(Caller::mayOperate);
+        keys.getKeysList()
+                .forEach(key -> require(caller -> caller.mayGrant(key.getKey().getCapabilitiesList())));
         ControlState state = replication.control();
         boolean batched = FeatureGate.level(state) >= FeatureLevel.COMBINED;
         int records = keys.getKeysCount() + (batched ? 0 : keys.getRevocationsCount());
@@ -135,16 +143,10 @@ final class KeyCopies {
                 : ControlCommand.newBuilder().setRevokeKey(one.getKeyId());
     }
 
-    /** Keys need ADMIN besides the permission of the call, and a caller adds only keys that it could create. */
-    private static void requireRightTo(List<HashedKey> added) {
+    /** Checks a right besides the permission of the call. */
+    private static void require(Function<Caller, @Nullable Error> check) {
         Caller caller = Caller.ofCall();
-        if (caller == null) {
-            return;
-        }
-        Error denied = caller.mayOperate();
-        for (int i = 0; denied == null && i < added.size(); i++) {
-            denied = caller.mayGrant(added.get(i).getKey().getCapabilitiesList());
-        }
+        Error denied = caller == null ? null : check.apply(caller);
         if (denied != null) {
             throw new ReplicationException(denied);
         }

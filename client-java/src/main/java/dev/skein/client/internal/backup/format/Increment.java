@@ -73,7 +73,7 @@ public record Increment(Storage storage, String directory, Manifest manifest, Li
                 .reduce(manifest.getTimeMs(), Math::max);
     }
 
-    /** False if it was created by an earlier release, or without the permission admin. */
+    /** False if it was created by an early release, or before 0.3.0 without the permission admin. */
     public boolean hasRevocations() {
         return manifest.hasKeys() || manifest.hasRevocations();
     }
