@@ -1,6 +1,7 @@
 package dev.skein.cli.replay;
 
 import dev.skein.cli.messages.LineReader;
+import dev.skein.core.Limits;
 import dev.skein.core.text.Sizes;
 import dev.skein.core.text.TextFiles;
 import java.io.EOFException;
@@ -128,7 +129,7 @@ public final class ChatFile implements AutoCloseable {
                 line,
                 time(fields[0].strip()),
                 room(unescape(1, fields[1].strip())),
-                unescape(2, fields[2].strip()),
+                sender(unescape(2, fields[2].strip())),
                 unescape(3, fields[3]));
     }
 
@@ -172,6 +173,14 @@ public final class ChatFile implements AutoCloseable {
                     FIELDS[1],
                     shown(value),
                     "1 to " + ROOM_BYTES_MAX + " bytes of UTF-8 without control characters");
+        }
+        return value;
+    }
+
+    private String sender(String value) throws MalformedLineException {
+        if (value.getBytes(StandardCharsets.UTF_8).length > Limits.AUTHOR_BYTES_MAX) {
+            throw new MalformedLineException(
+                    line, FIELDS[2], shown(value), "at most " + Limits.AUTHOR_BYTES_MAX + " bytes of UTF-8");
         }
         return value;
     }

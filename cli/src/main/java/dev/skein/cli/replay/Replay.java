@@ -1,8 +1,10 @@
 package dev.skein.cli.replay;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +50,7 @@ final class Replay implements AutoCloseable {
     private final LongAdder duplicates = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final LongAdder unknown = new LongAdder();
+    private volatile boolean changesOff;
     private long read;
     private long malformed;
     private long startedNanos;
@@ -78,9 +82,7 @@ final class Replay implements AutoCloseable {
                 progress(false);
             }
         }
-        while (!room.tryAcquire(IN_FLIGHT_MAX, PROGRESS_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-            progress(false);
-        }
+        acquire(IN_FLIGHT_MAX);
         progress(true);
         return result();
     }
@@ -115,15 +117,15 @@ final class Replay implements AutoCloseable {
 
     private void publish(ChatMessage message) throws InterruptedException {
         waitForItsTime(message);
-        OutgoingMessage outgoing = OutgoingMessage.of(message.text()).withHeader("sender", message.sender());
-        int permits = 1 + (outgoing.payload().size() + message.sender().length()) / PERMIT_BYTES;
-        while (!room.tryAcquire(permits, PROGRESS_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-            progress(false);
-        }
+        String text = new String(JsonStringEncoder.getInstance().quoteAsString(message.text()));
+        OutgoingMessage outgoing = OutgoingMessage.of("{\"text\":\"" + text + "\"}");
+        // The first message goes alone. It may have to be sent again, and the others must not overtake it.
+        int permits = read == 1
+                ? IN_FLIGHT_MAX
+                : 1 + (outgoing.payload().size() + message.sender().length()) / PERMIT_BYTES;
+        acquire(permits);
         long sent = System.nanoTime();
-        String channel = message.channelIn(plan.namespace());
-        SkeinClient client = clients.get(Math.floorMod(channel.hashCode(), clients.size()));
-        client.publish(channel, outgoing).whenComplete((receipt, failure) -> {
+        send(message, outgoing).whenComplete((receipt, failure) -> {
             if (failure == null) {
                 took(receipt, sent);
             } else {
@@ -131,6 +133,32 @@ final class Replay implements AutoCloseable {
             }
             room.release(permits);
         });
+    }
+
+    /** The sender is the author. A namespace without changes lets no service name one, so it gets a header instead. */
+    private CompletableFuture<Receipt> send(ChatMessage message, OutgoingMessage outgoing) {
+        String channel = message.channelIn(plan.namespace());
+        SkeinClient client = clients.get(Math.floorMod(channel.hashCode(), clients.size()));
+        if (changesOff || message.sender().isEmpty()) {
+            return client.publish(channel, outgoing.withHeader("sender", message.sender()));
+        }
+        return client.publish(channel, outgoing.withUser(message.sender())).exceptionallyCompose(failure -> {
+            if (cause(failure) instanceof SkeinException refused && refused.reason() == Reason.CHANGES_OFF) {
+                changesOff = true;
+                return send(message, outgoing);
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private void acquire(int permits) throws InterruptedException {
+        while (!room.tryAcquire(permits, PROGRESS_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+            progress(false);
+        }
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private void waitForItsTime(ChatMessage message) {
@@ -157,7 +185,7 @@ final class Replay implements AutoCloseable {
     }
 
     private void count(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = cause(failure);
         boolean open = !(cause instanceof SkeinException known) || known.outcomeUnknown();
         (open ? unknown : failed).increment();
         if (failed.sum() + unknown.sum() == 1) {

@@ -18,7 +18,11 @@ public final class ReplayCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "TSV of ts_ms, channel, sender, text; may be gzipped.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description =
+                    "TSV of ts_ms, channel, sender, text; may be gzipped. Each line is published as {\"text\": ...} by its sender, or with the header sender if the namespace has no changes.")
     private Path file = Path.of("");
 
     @Option(

@@ -2,6 +2,7 @@ package dev.skein.cli.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -75,6 +76,14 @@ class ChatFileTest {
         Files.write(path, new byte[] {'1', '\t', 'r', '\t', 's', '\t', (byte) 0xff, '\n'});
         try (ChatFile file = ChatFile.open(path)) {
             assertFails(file, 1, "line", "line 1, line: 7 bytes (expected: UTF-8)");
+        }
+    }
+
+    @Test
+    void refusesASenderThatIsTooLongForAnAuthor() throws Exception {
+        try (ChatFile file = plain("1\tr\t" + "s".repeat(257) + "\tx\n")) {
+            String text = assertThrows(MalformedLineException.class, file::next).getMessage();
+            assertTrue(text.endsWith("(expected: at most 256 bytes of UTF-8)"), text);
         }
     }
 
