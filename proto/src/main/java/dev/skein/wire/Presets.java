@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /**
  * The options that each preset sets. A configuration file can name a preset, and its values are then part of the
- * cluster's hash, so they never change.
+ * cluster's hash. The control group reads them when it applies an adoption. So they never change.
  */
 public final class Presets {
 

@@ -11,13 +11,10 @@ import dev.skein.client.admin.PresenceChange;
 import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RetentionChange;
-import dev.skein.client.admin.RoomOptions;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Sizes;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of {@code namespaces create}, {@code update} and {@code alter}. */
+/** The options of {@code namespaces create} and {@code update}. */
 final class NamespaceOptions {
 
     @Mixin
@@ -35,7 +32,8 @@ final class NamespaceOptions {
     @Option(
             names = "--preset",
             paramLabel = "NAME",
-            description = "CHAT or LIVE: safe options for that kind of product. Other flags override them.")
+            description =
+                    "CHAT or LIVE: limits for that kind of product. Stricter values stay, and other flags override it.")
     private @Nullable Preset preset;
 
     @Mixin
@@ -69,12 +67,10 @@ final class NamespaceOptions {
     @Option(
             names = "--forget-channels-after",
             paramLabel = "DURATION",
-            description = "Idle time after which an empty channel is deleted; 0: never. Part of retention.")
+            description = "Idle time after which an empty channel is deleted; 0: never.")
     private @Nullable String forget;
 
-    @Option(
-            names = "--latest-per-key",
-            description = "Keep only the latest message of each key and channel. Part of retention.")
+    @Option(names = "--latest-per-key", description = "Keep only the latest message of each key and channel.")
     private @Nullable Boolean latestPerKey;
 
     @Option(
@@ -177,7 +173,7 @@ final class NamespaceOptions {
     NamespaceSpec.Builder spec(String name) {
         NamespaceSpec.Builder spec = NamespaceSpec.builder(name);
         Optional.ofNullable(preset).ifPresent(spec::preset);
-        spec.rooms(rooms.over(preset == null ? RoomOptions.none() : preset.rooms(), name));
+        spec.rooms(rooms.options(name));
         payload().ifPresent(spec::payload);
         Optional.ofNullable(changes).ifPresent(spec::changes);
         placement.goal().ifPresent(spec::survivalGoal);
@@ -191,11 +187,14 @@ final class NamespaceOptions {
         return spec;
     }
 
-    /** The given options, except retention and presence. */
+    /** The given options as a change. */
     NamespaceChange change(String name, EdgeOptions edge) {
-        NamespaceChange.Builder change = NamespaceChange.builder(name).edge(edge);
+        NamespaceChange.Builder change = NamespaceChange.builder(name)
+                .edge(edge)
+                .retentionChange(retentionChange())
+                .presenceChange(presenceChange());
         Optional.ofNullable(preset).ifPresent(change::preset);
-        change.rooms(rooms.over(preset == null ? RoomOptions.none() : preset.roomsToAdopt(), name));
+        change.rooms(rooms.options(name));
         payload().ifPresent(change::payload);
         placement.goal().ifPresent(change::survivalGoal);
         placement.home().ifPresent(change::homeRegion);
@@ -214,7 +213,7 @@ final class NamespaceOptions {
         return preset != null;
     }
 
-    PresenceChange presenceChange() {
+    private PresenceChange presenceChange() {
         return new PresenceChange(
                 Optional.ofNullable(presence),
                 Optional.ofNullable(lease).map(text -> Durations.parse("--presence-lease", text)),
@@ -224,7 +223,7 @@ final class NamespaceOptions {
     }
 
     /** All presence settings, with defaults for those not given. Empty if none is given. */
-    Optional<Presence> presence() {
+    private Optional<Presence> presence() {
         PresenceChange given = presenceChange();
         return given.equals(PresenceChange.none())
                 ? Optional.empty()
@@ -236,7 +235,7 @@ final class NamespaceOptions {
                         given.forceJoinLeave().orElse(false)));
     }
 
-    RetentionChange retentionChange() {
+    private RetentionChange retentionChange() {
         Checks.check(messages == null || messages >= 0, "--retention-messages", String.valueOf(messages), "0 or more");
         return new RetentionChange(
                 Optional.ofNullable(age).map(text -> Durations.parseLimit("--retention-age", text)),
@@ -247,7 +246,7 @@ final class NamespaceOptions {
     }
 
     /** All retention settings, unlimited where not given. Empty if none is given. */
-    Optional<Retention> retention() {
+    private Optional<Retention> retention() {
         RetentionChange given = retentionChange();
         return given.equals(RetentionChange.none())
                 ? Optional.empty()
@@ -257,34 +256,6 @@ final class NamespaceOptions {
                         given.messagesPerChannel().orElse(0),
                         given.forgetChannelsAfter().orElse(Duration.ZERO),
                         given.latestPerKey().orElse(false)));
-    }
-
-    /** The settings that changed although their option was not given, as the options that would set them again. */
-    List<String> reset(NamespaceSpec before, NamespaceSpec after) {
-        List<String> reset = omitted(before.retention(), before.presence());
-        reset.removeAll(omitted(after.retention(), after.presence()));
-        return reset;
-    }
-
-    private List<String> omitted(Retention limits, Presence members) {
-        List<String> options = new ArrayList<>();
-        addUnless(age, options, "--retention-age " + Durations.format(limits.age()));
-        addUnless(bytes, options, "--retention-bytes " + Sizes.format(limits.bytesPerChannel()));
-        addUnless(messages, options, "--retention-messages " + limits.messagesPerChannel());
-        addUnless(forget, options, "--forget-channels-after " + Durations.format(limits.forgetChannelsAfter()));
-        addUnless(latestPerKey, options, "--latest-per-key=" + limits.latestPerKey());
-        addUnless(presence, options, "--presence " + members.enabled());
-        addUnless(lease, options, "--presence-lease " + Durations.format(members.lease()));
-        addUnless(membersMax, options, "--members-max " + members.membersMax());
-        Told asked = members.joinLeave() ? Told.ASKED : Told.NONE;
-        addUnless(told, options, "--join-leave " + (members.forceJoinLeave() ? Told.ALL : asked));
-        return options;
-    }
-
-    private static void addUnless(@Nullable Object given, List<String> options, String option) {
-        if (given == null) {
-            options.add(option);
-        }
     }
 
     private Optional<PayloadFormat> payload() {

@@ -26,10 +26,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lists, creates, alters and deletes namespaces. */
+/** Lists, creates, updates and deletes namespaces. */
 @Command(
         name = "namespaces",
-        description = "Lists, creates, alters and deletes namespaces.",
+        description = "Lists, creates, updates and deletes namespaces.",
         subcommands = DeleteNamespaceCommand.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class NamespacesCommand implements Runnable {
@@ -46,7 +46,7 @@ public final class NamespacesCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "COMMAND: none given (expected: list, create, update, alter or delete)");
+                spec.commandLine(), "COMMAND: none given (expected: list, create, update or delete)");
     }
 
     @Command(name = "list", description = "Prints all namespaces.")
@@ -84,15 +84,16 @@ public final class NamespacesCommand implements Runnable {
         }
     }
 
-    @Command(name = "update", description = "Changes the given options, and keeps all others.")
+    @Command(
+            name = "update",
+            aliases = "alter",
+            description = "Changes the given options, and keeps all others. Its other name is alter.")
     void update(
             @Mixin ClusterOptions cluster,
             @Mixin NamespaceOptions policy,
             @Mixin EdgePolicy edge,
             @Parameters(paramLabel = "NAME", description = "The namespace.") String name) {
-        NamespaceChange change = policy.change(name, edge.options())
-                .withRetentionChange(policy.retentionChange())
-                .withPresenceChange(policy.presenceChange());
+        NamespaceChange change = policy.change(name, edge.options());
         try (SkeinClient client = cluster.connect()) {
             List<Namespace> before =
                     policy.hasPreset() ? BlockingClient.await(client.admin().namespaces()) : List.of();
@@ -102,7 +103,7 @@ public final class NamespacesCommand implements Runnable {
         }
     }
 
-    /** A preset can also loosen what was set before. */
+    /** Lists what a preset has changed. */
     private static void noteAdoption(Output output, List<Namespace> before, Namespace after) {
         before.stream()
                 .filter(each -> each.spec().name().equals(after.spec().name()))
@@ -122,38 +123,6 @@ public final class NamespacesCommand implements Runnable {
                     : Stream.of("changed " + path + option.getKey() + " from " + Objects.toString(was, "unset") + " to "
                             + option.getValue());
         });
-    }
-
-    @Command(
-            name = "alter",
-            description = "As update, but one retention or presence option resets the others of its group.")
-    void alter(
-            @Mixin ClusterOptions cluster,
-            @Mixin NamespaceOptions policy,
-            @Mixin EdgePolicy edge,
-            @Parameters(paramLabel = "NAME", description = "The namespace.") String name) {
-        NamespaceChange change = policy.change(name, edge.options());
-        change = policy.retention().map(change::withRetention).orElse(change);
-        change = policy.presence().map(change::withPresence).orElse(change);
-        boolean replaces = change.retention().isPresent() || change.presence().isPresent();
-        try (SkeinClient client = cluster.connect()) {
-            List<Namespace> before = replaces || policy.hasPreset()
-                    ? BlockingClient.await(client.admin().namespaces())
-                    : List.of();
-            Namespace after = BlockingClient.await(client.admin().alterNamespace(change));
-            List<String> reset = before.stream()
-                    .filter(each -> each.spec().name().equals(name))
-                    .flatMap(each -> policy.reset(each.spec(), after.spec()).stream())
-                    .toList();
-            cluster.output().print(Json.of("namespaces", List.of(json(after)), "reset", reset), table(List.of(after)));
-            if (policy.hasPreset()) {
-                noteAdoption(cluster.output(), before, after);
-            }
-            if (!reset.isEmpty()) {
-                cluster.output().note("skein: warning: alter switched off or reset: " + String.join(" ", reset));
-                cluster.output().note("Use skein namespaces update to change only the given options.");
-            }
-        }
     }
 
     private static void print(Output output, List<Namespace> namespaces) {

@@ -65,9 +65,9 @@ final class RoomPolicy {
             description = "Only a room's participants and services may read and write it. Fixed at creation.")
     private boolean participants;
 
-    /** Replaces some options of a preset with the given ones. */
-    RoomOptions over(RoomOptions preset, String namespace) {
-        RoomOptions rooms = preset;
+    /** The given options. */
+    RoomOptions options(String namespace) {
+        RoomOptions rooms = RoomOptions.none();
         if (connections != null) {
             Checks.check(connections >= 0, "--user-connections-max", connections, "0 or more");
             rooms = rooms.withUserConnectionsMax(connections);

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
  * @param presenceChange single presence settings, instead of {@code presence}
  * @param enableChanges lets later messages be changed, permanently
  * @param rooms the room options that change
+ * @param preset a preset to adopt; the namespace keeps its stricter values
  */
 public record NamespaceChange(
         String name,
@@ -39,7 +40,8 @@ public record NamespaceChange(
         RetentionChange retentionChange,
         PresenceChange presenceChange,
         boolean enableChanges,
-        RoomOptions rooms) {
+        RoomOptions rooms,
+        Optional<Preset> preset) {
 
     public NamespaceChange {
         regions = regions.map(List::copyOf);
@@ -76,7 +78,8 @@ public record NamespaceChange(
                 retentionChange,
                 presenceChange,
                 enableChanges,
-                RoomOptions.none());
+                RoomOptions.none(),
+                Optional.empty());
     }
 
     /** Without enabling changes of messages. */
@@ -218,6 +221,7 @@ public record NamespaceChange(
         copy.presenceChange = presenceChange;
         copy.enableChanges = enableChanges;
         copy.rooms = rooms;
+        copy.preset = preset;
         return copy;
     }
 
@@ -288,6 +292,7 @@ public record NamespaceChange(
         private PresenceChange presenceChange = PresenceChange.none();
         private boolean enableChanges;
         private RoomOptions rooms = RoomOptions.none();
+        private Optional<Preset> preset = Optional.empty();
 
         private Builder(String name) {
             this.name = name;
@@ -373,16 +378,17 @@ public record NamespaceChange(
 
         /** Changes the named room options and keeps the others. Needs feature level 8. */
         public Builder rooms(RoomOptions rooms) {
-            this.rooms = rooms;
+            this.rooms = this.rooms.overriddenBy(rooms);
             return this;
         }
 
-        /** Adopts the preset's options, with {@link Preset#roomsToAdopt}. Later calls can change single ones. */
+        /**
+         * Adopts the preset's values where they are stricter than the namespace's. Options that other calls set take
+         * precedence. Needs feature level 9.
+         */
         public Builder preset(Preset preset) {
-            return enableChanges()
-                    .payload(PayloadFormat.JSON)
-                    .messageBytesMax(preset.messageBytesMax())
-                    .rooms(preset.roomsToAdopt());
+            this.preset = Optional.of(preset);
+            return this;
         }
 
         /** Returns the options that are set. The cluster validates them. */
@@ -402,7 +408,8 @@ public record NamespaceChange(
                     retentionChange,
                     presenceChange,
                     enableChanges,
-                    rooms);
+                    rooms,
+                    preset);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.skein.client.admin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Policy of a namespace. Zero, empty and DEFAULT let the cluster choose.
@@ -200,7 +201,7 @@ public record NamespaceSpec(
         copy.payload = payload;
         copy.regions = regions;
         copy.autoHome = autoHome;
-        copy.changes = changes;
+        copy.changes = changes ? Optional.of(true) : Optional.empty();
         copy.rooms = rooms;
         return copy;
     }
@@ -276,8 +277,9 @@ public record NamespaceSpec(
         private PayloadFormat payload = PayloadFormat.DEFAULT;
         private List<String> regions = List.of();
         private boolean autoHome;
-        private boolean changes;
+        private Optional<Boolean> changes = Optional.empty();
         private RoomOptions rooms = RoomOptions.none();
+        private Optional<Preset> preset = Optional.empty();
 
         private Builder(String name) {
             this.name = name;
@@ -363,22 +365,20 @@ public record NamespaceSpec(
 
         /** Whether messages can be changed. It cannot be switched off later. Needs feature level 7. */
         public Builder changes(boolean changes) {
-            this.changes = changes;
+            this.changes = Optional.of(changes);
             return this;
         }
 
-        /** Replaces all room options. Needs feature level 8. */
+        /** Sets the named room options and keeps the others. Needs feature level 8. */
         public Builder rooms(RoomOptions rooms) {
-            this.rooms = rooms;
+            this.rooms = this.rooms.overriddenBy(rooms);
             return this;
         }
 
-        /** Sets the preset's options. Later calls can change single ones. */
+        /** Supplies the options that no other call sets, before or after this one. */
         public Builder preset(Preset preset) {
-            return changes(true)
-                    .payload(PayloadFormat.JSON)
-                    .messageBytesMax(preset.messageBytesMax())
-                    .rooms(preset.rooms());
+            this.preset = Optional.of(preset);
+            return this;
         }
 
         /** Returns the options that are set. The cluster validates them. */
@@ -392,14 +392,14 @@ public record NamespaceSpec(
                     fsync,
                     retention,
                     dedupWindow,
-                    messageBytesMax,
+                    messageBytesMax == 0 ? preset.map(Preset::messageBytesMax).orElse(0L) : messageBytesMax,
                     presence,
                     edge,
-                    payload,
+                    payload == PayloadFormat.DEFAULT && preset.isPresent() ? PayloadFormat.JSON : payload,
                     regions,
                     autoHome,
-                    changes,
-                    rooms);
+                    changes.orElse(preset.isPresent()),
+                    preset.map(Preset::rooms).orElse(RoomOptions.none()).overriddenBy(rooms));
         }
     }
 }

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Safe options for a kind of product: changes, JSON payloads, a message size, and all {@link RoomOptions}. A preset
- * sets no retention. Needs feature level 8.
+ * sets no retention, and options that are given with it take precedence. Needs feature level 8.
  */
 public enum Preset {
     /** Many rooms, each with up to some thousand members who all write. */
@@ -29,11 +29,6 @@ public enum Preset {
     /** The size of the largest message. */
     public long messageBytesMax() {
         return spec().getMessageBytesMax();
-    }
-
-    /** For an existing namespace. Users could not withdraw reactions in other spellings, so those stay as they are. */
-    public RoomOptions roomsToAdopt() {
-        return rooms().withSpellingsUnchanged();
     }
 
     private dev.skein.proto.admin.v1.NamespaceSpec spec() {

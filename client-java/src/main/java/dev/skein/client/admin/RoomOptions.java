@@ -112,8 +112,22 @@ public record RoomOptions(
         return with(copy -> copy.participants = Optional.of(value));
     }
 
-    RoomOptions withSpellingsUnchanged() {
-        return with(copy -> copy.normalizeReactions = Optional.empty());
+    /** With the options that are set in {@code later}, and otherwise these. */
+    RoomOptions overriddenBy(RoomOptions later) {
+        return with(copy -> {
+            later.userConnectionsMax.ifPresent(value -> copy.userConnectionsMax = OptionalInt.of(value));
+            later.userWritesPerSecond.ifPresent(value -> copy.userWritesPerSecond = OptionalInt.of(value));
+            copy.slowMode = later.slowMode.or(this::slowMode);
+            copy.slowModeByChannel.keySet().removeAll(later.slowModeResets);
+            copy.slowModeByChannel.putAll(later.slowModeByChannel);
+            copy.slowModeResets.removeAll(later.slowModeByChannel.keySet());
+            copy.slowModeResets.addAll(later.slowModeResets);
+            copy.markerInterval = later.markerInterval.or(this::markerInterval);
+            copy.compactAfter = later.compactAfter.or(this::compactAfter);
+            copy.ephemeralInMemory = later.ephemeralInMemory.or(this::ephemeralInMemory);
+            copy.normalizeReactions = later.normalizeReactions.or(this::normalizeReactions);
+            copy.participants = later.participants.or(this::participants);
+        });
     }
 
     private RoomOptions with(Consumer<Copy> change) {

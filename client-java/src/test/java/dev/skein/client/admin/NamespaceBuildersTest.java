@@ -3,9 +3,11 @@ package dev.skein.client.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import com.google.common.collect.Collections2;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class NamespaceBuildersTest {
@@ -54,11 +56,35 @@ class NamespaceBuildersTest {
                 .retentionChange(RetentionChange.none().withLatestPerKey(true))
                 .presenceChange(PresenceChange.none().withMembersMax(3))
                 .enableChanges()
+                .preset(Preset.LIVE)
                 .rooms(Preset.CHAT.rooms())
                 .build();
 
         assertAllDiffer(NamespaceChange.of("other"), change);
         assertEquals(change, change.toBuilder().build());
+    }
+
+    @Test
+    void theOrderOfAPresetAndOtherOptionsDoesNotMatter() {
+        List<UnaryOperator<NamespaceSpec.Builder>> calls = List.of(
+                spec -> spec.preset(Preset.CHAT),
+                spec -> spec.build().withParticipants().toBuilder(),
+                spec -> spec.rooms(RoomOptions.none().withUserWritesPerSecond(1)),
+                spec -> spec.payload(PayloadFormat.JSON_OBJECT).messageBytesMax(99));
+        NamespaceSpec expected = NamespaceSpec.builder("chat")
+                .changes(true)
+                .payload(PayloadFormat.JSON_OBJECT)
+                .messageBytesMax(99)
+                .rooms(Preset.CHAT.rooms().withParticipants(true).withUserWritesPerSecond(1))
+                .build();
+
+        for (List<UnaryOperator<NamespaceSpec.Builder>> order : Collections2.permutations(calls)) {
+            NamespaceSpec.Builder spec = NamespaceSpec.builder("chat");
+            for (UnaryOperator<NamespaceSpec.Builder> call : order) {
+                spec = call.apply(spec);
+            }
+            assertEquals(expected, spec.build());
+        }
     }
 
     private static void assertAllDiffer(Record defaults, Record built) throws ReflectiveOperationException {

@@ -56,6 +56,9 @@ public final class NamespaceRules {
     /** The policy after a change. Values that this version doesn't know stay what they are, for {@link #problem} to name them. */
     static NamespaceSpec alter(NamespaceSpec present, AlterNamespaceRequest change, int level) {
         NamespaceSpec.Builder spec = present.toBuilder();
+        if (level >= FeatureLevel.SAFE_DEFAULTS) {
+            PresetRules.adopt(change.getPreset(), spec);
+        }
         if (change.hasSurvivalGoal()) {
             spec.setSurvivalGoalValue(change.getSurvivalGoalValue());
         }
@@ -87,7 +90,7 @@ public final class NamespaceRules {
             spec.setChanges(true);
         }
         if (level >= FeatureLevel.CROWDS && change.hasRooms()) {
-            spec.setRooms(RoomRules.alter(present.getRooms(), change.getRooms()));
+            spec.setRooms(RoomRules.alter(spec.getRooms(), change.getRooms()));
         }
         if (change.hasEdge()) {
             spec.getEdgeBuilder().mergeFrom(change.getEdge());
@@ -127,6 +130,9 @@ public final class NamespaceRules {
         }
         if (spec.hasRooms() || change.hasRooms()) {
             needs.accept("a preset or a room option", FeatureLevel.CROWDS);
+        }
+        if (change.getPresetValue() != 0) {
+            needs.accept("adopting a preset", FeatureLevel.SAFE_DEFAULTS);
         }
         if (spec.getAutoHome() || change.getAutoHome()) {
             needs.accept("an automatic home region", FeatureLevel.ELASTIC);

@@ -8,6 +8,7 @@ import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
+import dev.skein.proto.admin.v1.Preset;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
 import dev.skein.server.config.NamespaceBounds;
@@ -82,6 +83,7 @@ public final class NamespaceChecks {
         known("survival_goal", request.getSurvivalGoal() != SurvivalGoal.UNRECOGNIZED, request.getSurvivalGoalValue());
         known("fsync", request.getFsync() != FsyncMode.UNRECOGNIZED, request.getFsyncValue());
         known("payload", request.getPayload() != PayloadFormat.UNRECOGNIZED, request.getPayloadValue());
+        known("preset", request.getPreset() != Preset.UNRECOGNIZED, request.getPresetValue());
         residency(request.getResidency().getRegionsList(), regions);
         homeRegion(request.getHomeRegion(), regions);
         dedupWindow(request.getDedupWindowMs());

@@ -82,7 +82,7 @@ class ResidencyIT {
     }
 
     @Test
-    void concurrentUpdatesKeepEachOtherAndAlterNamesWhatItSwitchesOff() {
+    void updatesKeepTheOptionsThatTheyDoNotName() {
         skein(0, "namespaces create kept --shards 1 --retention-age 30d --retention-messages 5 --join-leave ALL");
         Stream.of("--retention-bytes 1GiB", "--latest-per-key", "--retention-messages 0", "--members-max 7")
                 .map(option -> CompletableFuture.runAsync(
@@ -92,14 +92,8 @@ class ResidencyIT {
 
         assertPrints("30d, 1GiB per channel, latest per key", 0, "namespaces update kept --presence-lease 20s");
         assertPrints("membersMax: 99999999 (expected:", 1, "namespaces update kept --members-max 99999999");
-        assertPrints(
-                "switched off or reset: --retention-age 30d --latest-per-key=true",
-                0,
-                "namespaces alter kept --retention-bytes 2GiB");
-        assertPrints(
-                "\"reset\":[\"--members-max 7\",\"--join-leave ALL\"]",
-                0,
-                "namespaces alter kept --presence-lease 30s --json");
+        assertPrints("30d, 2GiB per channel, latest per key", 0, "namespaces alter kept --retention-bytes 2GiB");
+        assertPrints("\"membersMax\":7,\"joinLeave\":true", 0, "namespaces alter kept --presence-lease 30s --json");
     }
 
     private static boolean stores(String node, String text) {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.Change;
 import dev.skein.client.Credential;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
@@ -66,10 +68,41 @@ class RoomsCommandIT {
     }
 
     @Test
-    void adoptingAPresetListsWhatItChanges() {
-        skein(0, "namespaces create strict --shards 1 --slow-mode 30s");
+    void adoptingAPresetKeepsStricterValuesAndListsWhatItChanges() {
+        skein(
+                0,
+                "namespaces create strict --shards 1 --slow-mode 30s --payload JSON_OBJECT --message-size-max 1KiB"
+                        + " --user-writes-per-second 1 --user-connections-max 99 --compact-after 1h");
 
-        assertHas(skein(0, "namespaces update strict --preset chat"), "changed rooms.slowModeMs from 30000 to 0");
+        assertHas(
+                skein(0, "namespaces update strict --preset chat --json"),
+                "\"slowModeMs\":30000",
+                "\"payload\":\"JSON_OBJECT\"",
+                "\"messageBytesMax\":1024",
+                "\"userWritesPerSecond\":1,",
+                "\"compactAfterMs\":3600000",
+                "changed rooms.userConnectionsMax from 99 to 32");
+        assertHas(
+                skein(0, "namespaces update strict --slow-mode 1s --preset live"),
+                "changed rooms.slowModeMs from 30000 to 1000",
+                "changed rooms.userConnectionsMax from 32 to 16");
+    }
+
+    @Test
+    void aReplayFillsARoomInTheNamesOfItsSenders(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("chat.tsv"), "1\treplayed\tkay\twho said \"hi\"?\\n\n");
+        skein(0, "rooms create chat:replayed");
+
+        skein(0, "replay " + file + " --namespace chat");
+
+        Message last = client.history(HistoryQuery.newestFirst("chat:replayed"))
+                .join()
+                .messages()
+                .getFirst();
+        assertEquals("{\"text\":\"who said \\\"hi\\\"?\\n\"}", last.text());
+        assertEquals("kay", last.author().orElseThrow().user());
+        assertHas(skein(0, "replay " + file + " --json"), "\"acked\":1,");
+        assertHas(skein(0, "history replayed --json"), "\"sender\":\"kay\"");
     }
 
     @Test

@@ -81,6 +81,7 @@ public final class AdminRequests implements Admin {
     private record Feature(int level, String name) {}
 
     private static final Feature CHANGES = new Feature(FeatureLevel.COMBINED, "the namespace option changes");
+    private static final Feature PRESET = new Feature(FeatureLevel.SAFE_DEFAULTS, "adopting a preset");
     private static final Feature RESIDENCY = new Feature(5, "data residency or an automatic home region");
     private static final Feature PARTIAL_CHANGE = new Feature(7, "changing single retention or presence settings");
 
@@ -150,11 +151,13 @@ public final class AdminRequests implements Admin {
     public CompletableFuture<Namespace> alterNamespace(NamespaceChange change) {
         var request = AdminValues.change(change);
         boolean partial = request.hasRetentionChange() || request.hasPresenceChange();
+        boolean adopts = change.preset().isPresent();
         return whenUnderstood(
-                        change.enableChanges()
+                        adopts
+                                || change.enableChanges()
                                 || partial
                                 || request.getResidency().getRegionsCount() > 0,
-                        change.enableChanges() ? CHANGES : partial ? PARTIAL_CHANGE : RESIDENCY,
+                        adopts ? PRESET : change.enableChanges() ? CHANGES : partial ? PARTIAL_CHANGE : RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
                                 true,
                                 (channel, millis, answer) ->

@@ -20,6 +20,7 @@ import dev.skein.proto.admin.v1.CatchUpStatus;
 import dev.skein.proto.admin.v1.LossForecast;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.NodeStatus;
+import dev.skein.proto.admin.v1.Preset;
 import dev.skein.proto.admin.v1.ReplicaDump;
 import dev.skein.proto.admin.v1.ReplicaStatus;
 import dev.skein.proto.admin.v1.ShardStatus;
@@ -65,6 +66,12 @@ final class AdminValues {
                 .setEnableChanges(change.enableChanges())
                 .setPayload(payload(change.payload()));
         change.survivalGoal().ifPresent(goal -> request.setSurvivalGoal(goal(goal)));
+        change.preset()
+                .ifPresent(preset -> request.setPreset(
+                        switch (preset) {
+                            case CHAT -> Preset.PRESET_CHAT;
+                            case LIVE -> Preset.PRESET_LIVE;
+                        }));
         change.homeRegion().ifPresent(request::setHomeRegion);
         change.regions().ifPresent(regions -> request.getResidencyBuilder().addAllRegions(regions));
         change.fsync().ifPresent(mode -> request.setFsync(fsync(mode)));
