@@ -33,7 +33,7 @@ export interface Message<T = unknown> {
   ephemeral: boolean;
   time: Date;
   data: T;
-  /** In place of `data` that is not JSON. */
+  /** A payload that is not JSON. `data` is then null. */
   base64?: string;
   /** Absent if a backend published it without naming a user. */
   author?: Author;
@@ -132,7 +132,7 @@ export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {}
     serial: offset ?? 0,
     ephemeral: !offset,
     time: new Date(time ?? 0),
-    data: (pushed === undefined ? data : undefined) as T,
+    data: (pushed === undefined ? data : null) as T,
     base64: pushed === '' ? undefined : (pushed ?? b64data),
     author: info && { user: info.user, client: info.client, info: info.conn_info, channelInfo: info.chan_info },
     key,

@@ -52,7 +52,7 @@ test('a payload that is not JSON arrives in base64, as in a page', async (t) => 
   await api.publish('text', 'later');
   await eventually(() => seen.length === 2);
 
-  assert.deepEqual(seen.map(({ data, base64 }) => [data, base64]), [[undefined, btoa('hello')], ['later', undefined]]);
+  assert.deepEqual(seen.map(({ data, base64 }) => [data, base64]), [[null, btoa('hello')], ['later', undefined]]);
   assert.deepEqual((await ann.history('text')).messages, seen);
 });
 
