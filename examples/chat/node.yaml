@@ -1,7 +1,6 @@
 # What the chat needs in the `node:` part of every Skein node.
 access:
-  # With `holders: users`, participants and the hook also apply at the gRPC port.
-  tokens: {secret: '${SKEIN_TOKEN_SECRET}', audience: skein, holders: users}
+  tokens: {secret: '${SKEIN_TOKEN_SECRET}', audience: skein}
   apiKeys:
     - {name: operator, key: '${SKEIN_OPERATOR_KEY}', clientPort: true}
     - {name: backend, key: '${SKEIN_API_KEY}', allow: ['publish=chat:*']}

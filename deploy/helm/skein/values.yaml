@@ -51,6 +51,8 @@ client:
 edge:
   enabled: true
   origins: []
+  # The entries of node.edge.hooks, for storage nodes and gateways. A node refuses users where it lacks a hook.
+  hooks: []
   # A Secret of the type kubernetes.io/tls. Empty: plain HTTP, for an Ingress that terminates TLS.
   tlsSecret: ""
   service: {type: ClusterIP, annotations: {}}

@@ -58,6 +58,9 @@ edge:
   advertised: {{ $public | quote }}
   {{- end }}
   origins: {{ toJson .Values.edge.origins }}
+  {{- with .Values.edge.hooks }}
+  hooks: {{ toJson . }}
+  {{- end }}
   {{- if .Values.edge.tlsSecret }}
   tls: {certificate: /etc/skein/edge/tls.crt, key: /etc/skein/edge/tls.key}
   {{- else }}

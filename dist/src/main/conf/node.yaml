@@ -19,7 +19,8 @@ cluster:
       shards: 24
       survivalGoal: REGION
       homeRegion: us
-      retention: {age: 30d}
+      # Messages are kept for ever. To remove old ones:
+      # retention: {age: 30d}
 
 # This part is the node's own.
 node:
@@ -32,7 +33,7 @@ node:
     certificate: /etc/skein/us-a.pem
     key: /etc/skein/us-a-key.pem
     trust: /etc/skein/ca.pem
-  # Without this, anyone who can connect may do anything. To create the root key:
+  # Whatever no credential allows is denied. To create the root key:
   #   (umask 077; printf 'root.%s\n' "$(openssl rand -hex 32)" > /etc/skein/root.key)
   access:
     rootKey: /etc/skein/root.key

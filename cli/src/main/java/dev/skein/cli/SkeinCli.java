@@ -14,6 +14,7 @@ import dev.skein.cli.messages.SubscribeCommand;
 import dev.skein.cli.operate.AuditCommand;
 import dev.skein.cli.operate.DrainCommand;
 import dev.skein.cli.operate.DumpCommand;
+import dev.skein.cli.operate.HooksCommand;
 import dev.skein.cli.operate.KeysCommand;
 import dev.skein.cli.operate.NamespacesCommand;
 import dev.skein.cli.operate.PlanCommand;
@@ -130,6 +131,7 @@ public final class SkeinCli implements Runnable {
                         BackupCommand.class,
                         KeysCommand.class,
                         TokenCommand.class,
+                        HooksCommand.class,
                         AuditCommand.class,
                         StatusCommand.class,
                         RoutesCommand.class,

@@ -2,13 +2,19 @@ package dev.skein.server;
 
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
+import dev.skein.replication.control.RequiredAccess;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessGuard;
 import dev.skein.server.access.keys.AccessFileException;
+import dev.skein.server.access.keys.SecretLength;
 import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.config.AccessConfig;
+import dev.skein.server.config.IssuerConfig;
+import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
@@ -18,6 +24,7 @@ import io.grpc.netty.NettyServerBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +63,40 @@ final class ClientAccess implements AutoCloseable {
         if (config.node().access().isPresent()) {
             new AccessControl(config.node().access().get(), TimeSource.system(), new MetricRegistry()).close();
         }
+    }
+
+    /** @throws AccessFileException when an issuer's secret is too short for anything but development */
+    static void checkSecrets(SkeinConfig config) throws AccessFileException {
+        for (IssuerConfig issuer :
+                config.node().access().map(AccessConfig::issuers).orElse(List.of())) {
+            SecretLength.check(issuer);
+        }
+    }
+
+    /** Tells {@code failed} when the cluster requires access control of a running node that has none. */
+    static void watchRequirement(NodeConfig node, Replication replication, Consumer<StartException> failed) {
+        String id = node.self().id().value();
+        replication.onCredentials(state -> {
+            // A storage node that has just joined replays states from before its time.
+            if (node.isGateway()
+                    || PeerCalls.members(state).contains(node.self().id())) {
+                RequiredAccess.problemRunning(state, id, node.reportedAccess())
+                        .map(ClientAccess::refusal)
+                        .ifPresent(failed);
+            }
+        });
+    }
+
+    /** @throws StartException when the cluster requires access control of a starting node that has none */
+    static void checkRequirement(NodeConfig node, ControlState state) {
+        RequiredAccess.problemStarting(state, node.self().id().value(), node.reportedAccess())
+                .ifPresent(problem -> {
+                    throw refusal(problem);
+                });
+    }
+
+    private static StartException refusal(String problem) {
+        return new StartException(ExitCode.BAD_CONFIGURATION, "the cluster refuses this node: " + problem);
     }
 
     /** For other fronts; empty: everybody may do everything. */

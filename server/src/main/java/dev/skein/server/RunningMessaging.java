@@ -67,8 +67,8 @@ final class RunningMessaging implements AutoCloseable {
             Audit audit) {
         this.context = context;
         Hooks hooks = cleanup.add(Hooks.start(context.config().node(), context.time(), context.metrics()));
-        access.ifPresent(control ->
-                control.useHooks(new ClientPortHooks(hooks, context.config().node(), context.time())));
+        replication.onCredentials(state -> hooks.require(state.getHooksList()));
+        access.ifPresent(control -> control.useHooks(new ClientPortHooks(hooks, context.time())));
         services = new MessagingServices(
                 new MessagingServices.Parts(
                         new NodeIdentity(

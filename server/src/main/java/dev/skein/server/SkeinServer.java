@@ -13,6 +13,7 @@ import dev.skein.router.RouterNode;
 import dev.skein.router.routes.RouteWatches;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.admin.Bootstrap;
+import dev.skein.server.admin.HookReporter;
 import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.cluster.discovery.ClusterDiscovery;
@@ -28,7 +29,6 @@ import dev.skein.server.cluster.health.Readiness;
 import dev.skein.server.cluster.health.RolloutChecks;
 import dev.skein.server.cluster.health.Shedder;
 import dev.skein.server.cluster.status.ClusterView;
-import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.AdvertisedUrl;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
@@ -151,6 +151,7 @@ public final class SkeinServer implements AutoCloseable {
                             : StandardParts.replication(context, failed::complete));
             replication.onControl(context.peers()::update);
             ClientAccess access = cleanup.add(ClientAccess.start(config, time, replication, house, metrics));
+            ClientAccess.watchRequirement(config.node(), replication, failed::complete);
             Load load = new Load(new LoopLag(List.of(loops.io(), loops.peers(), loops.edge())));
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));
@@ -182,14 +183,7 @@ public final class SkeinServer implements AutoCloseable {
                     readiness);
             shedder = new Shedder(context, facts, router, messaging.sessions(), draining);
             ControlPlane control = new ControlPlane(replication, peers, time, context.random());
-            ClusterView view = new ClusterView(
-                    id(),
-                    config.cluster(),
-                    context.clusterId(),
-                    replication,
-                    router,
-                    facts,
-                    config.node().access().map(AccessConfig::warnings).orElse(List.of()));
+            ClusterView view = new ClusterView(id(), config.cluster(), context.clusterId(), replication, router, facts);
             RoleServices.Shared shared = new RoleServices.Shared(
                     context,
                     house,
@@ -264,6 +258,8 @@ public final class SkeinServer implements AutoCloseable {
                 // For example, it has learned that a recovery declared it lost. It must not accept clients.
                 throw failed.join();
             }
+            ClientAccess.checkRequirement(config.node(), replication.control());
+            new HookReporter(config.node(), replication, peers, control).start(house);
             cleanup.add(GrpcPort.client(
                     config.node(), listen.apply(config.node().clientListen()), forClients, loops, port -> {
                         transport.protectClientPort(port);

@@ -87,14 +87,11 @@ public final class SkeinServerMain implements Callable<Integer> {
                 }
                 return ExitCode.OK.number();
             }
+            ClientAccess.checkSecrets(read);
             if (checkConfig) {
                 Transports.check(read);
                 ClientAccess.check(read);
                 LayoutWarnings.of(read.cluster()).forEach(warning -> err().println("warning: " + warning));
-                read.node()
-                        .access()
-                        .ifPresent(
-                                access -> access.warnings().forEach(warning -> err().println("warning: " + warning)));
                 String identity = read.cluster().nodes().isEmpty()
                         ? ", found through its seeds"
                         : " with hash " + read.cluster().hash();

@@ -104,6 +104,7 @@ final class StandardParts {
                 record(node.self(), hash).toBuilder()
                         .setSoftwareVersion(SoftwareVersion.get())
                         .setFeatureLevel(node.featureLevelMax())
+                        .setAccess(node.reportedAccess())
                         .setReplicasMax(node.replicasMax())
                         .build(),
                 cluster.nodes().stream().map(founder -> record(founder, hash)).toList(),

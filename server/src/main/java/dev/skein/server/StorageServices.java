@@ -9,6 +9,7 @@ import dev.skein.server.admin.BalancerService;
 import dev.skein.server.admin.ControlSpread;
 import dev.skein.server.admin.Departures;
 import dev.skein.server.admin.ErasureService;
+import dev.skein.server.admin.HooksService;
 import dev.skein.server.admin.LeadershipTransfer;
 import dev.skein.server.admin.NamespaceSize;
 import dev.skein.server.admin.ProgressService;
@@ -94,6 +95,8 @@ final class StorageServices implements RoleServices {
         groups = new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time());
         clientServices.add(groups.bindService());
         clientServices.add(new RecoveryService(node).bindService());
+        HooksService hooks = new HooksService(node, shared.control());
+        clientServices.add(hooks.bindService());
         erasure =
                 new ErasureService(node, shared.peers(), shared.messaging(), shared.control(), revoker, shared.audit());
         clientServices.add(erasure.bindService());
@@ -106,6 +109,7 @@ final class StorageServices implements RoleServices {
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
         forPeers.add(shared.audit().peerService().bindService());
         forPeers.add(survey.bindService());
+        forPeers.add(hooks.forPeers().bindService());
         forPeers.add(progress.bindService());
         forPeers.add(shared.groups().peerService().bindService());
         forPeers.add(backup.forPeers().bindService());

@@ -48,7 +48,7 @@ final class AccessCluster implements AutoCloseable {
                 issuers:
                   - {secret: users, audience: skein, holders: users, allow: %2$s}
                   - {secret: services, audience: skein, holders: services, allow: %2$s}
-                  - {secret: unspecified, audience: skein, allow: %2$s}
+                  - {secret: defaults, audience: skein, allow: %2$s}
                   - {secret: browsers, audience: skein, holders: users, clientPort: false, allow: %2$s}
                 apiKeys: [{name: configured, key: configured, allow: %2$s}, {name: operator, key: operator}]
                 guests: {allow: %3$s}
@@ -70,6 +70,7 @@ final class AccessCluster implements AutoCloseable {
     final Map<String, MethodDescriptor<Message, Message>> methods = new TreeMap<>();
 
     private final ManagedChannel admin;
+    private final String options;
 
     AccessCluster(Path directory, Function<HookServer.Asked, String> hooks) throws Exception {
         this(directory, "", hooks);
@@ -77,7 +78,7 @@ final class AccessCluster implements AutoCloseable {
 
     AccessCluster(Path directory, String nodeOptions, Function<HookServer.Asked, String> hooks) throws Exception {
         backend = new HookServer(hooks);
-        String options = nodeOptions
+        options = nodeOptions
                 + OPTIONS.formatted(
                         Files.writeString(directory.resolve("root"), ROOT.substring("apikey ".length())),
                         each("'subscribe,publish,history,presence,delete=%s'"),
@@ -98,6 +99,11 @@ final class AccessCluster implements AutoCloseable {
             Eventually.eventually(() -> publish(namespace + ":ready", "1"));
         }
         Eventually.eventually(() -> changeRoom("rooms:ready", "action: ROOM_ACTION_CREATE"));
+    }
+
+    SkeinServer startGatewayWithoutChannelHooks() {
+        String others = options.replaceAll("(?m)^.*event: (subscribe|publish),.*\n", "");
+        return SkeinServer.start(TestNodes.gateway("unhooked", "us", storage.server.peerAddress(), others));
     }
 
     private void discoverMethods() throws ReflectiveOperationException {
@@ -187,14 +193,14 @@ final class AccessCluster implements AutoCloseable {
     @Override
     public void close() {
         admin.shutdownNow();
-        storage.channel.shutdownNow();
-        gateway.channel.shutdownNow();
+        storage.close();
+        gateway.close();
         TestNodes.stopAll(List.of(gateway.server, storage.server));
         backend.close();
     }
 
     /** A node's ports. A credential is an authorization header, a cookie {@code user=NAME}, or empty. */
-    final class Node {
+    final class Node implements AutoCloseable {
         final SkeinServer server;
         private final ManagedChannel channel;
 
@@ -213,6 +219,12 @@ final class AccessCluster implements AutoCloseable {
                     new AccessProbe.Rpc(channel, Objects.requireNonNull(methods.get(method), method), credential);
             Stream.of(messages).forEach(call::send);
             return call;
+        }
+
+        /** Leaves the server running. */
+        @Override
+        public void close() {
+            channel.shutdownNow();
         }
 
         int httpPort() {

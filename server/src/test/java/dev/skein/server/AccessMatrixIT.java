@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.testing.Eventually;
 import dev.skein.server.AccessRow.Port;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -219,8 +221,7 @@ class AccessMatrixIT {
                 ofToken("user" + suffix, "uuu-uu", ORDINARY, "users"),
                 ofToken("user-with-caps" + suffix, "uuu-uu", EVERYTHING + " *", "users", OPERATOR),
                 ofToken("service" + suffix, "ccc-cc", ORDINARY, "services"),
-                ofToken("unspecified" + suffix, "uuu-uu", ORDINARY, "unspecified"),
-                ofToken("unspecified-with-caps" + suffix, "cuu-cc", ORDINARY, "unspecified", caps()),
+                ofToken("default-holders" + suffix, "uuu-uu", ORDINARY, "defaults", caps()),
                 ofToken("browser" + suffix, "-uu--u", ORDINARY, "browsers"),
                 new Holder("cookie" + suffix, "-uu---", CLIENT, "user=cookie" + suffix),
                 new Holder("key", "c-uccc", ORDINARY, cluster.key()));
@@ -293,6 +294,47 @@ class AccessMatrixIT {
         checkRights(port);
     }
 
+    @Test
+    void theSmallestConfigurationThatMayFaceANetworkLetsNobodyIn(@TempDir Path directory) throws IOException {
+        SkeinServer smallest = new TestNodes(directory, "[{name: chat, shards: 1}, {name: rooms, shards: 1}]", "us")
+                .withUniqueNames()
+                .withNodeOptions("  access: {}\n  edge: {listen: '127.0.0.1:0', transport: proxied}\n")
+                .startAll()
+                .getFirst();
+        try (AccessCluster.Node node = cluster.new Node(smallest)) {
+            for (String credential : List.of("", "user=eve", AccessCluster.ROOT, token("users", "eve", OPERATOR))) {
+                Holder stranger = new Holder("stranger", "------", "", credential);
+                AccessRow.all().forEach(row -> assertEquals(List.of(), differences(row, node, stranger)));
+            }
+        } finally {
+            smallest.closeAtOnce();
+        }
+    }
+
+    @Test
+    void aNodeWithoutTheHooksOfOthersRefusesWhatTheyCouldRefuse() throws IOException {
+        SkeinServer unhooked = cluster.startGatewayWithoutChannelHooks();
+        List<String> wrong = new ArrayList<>();
+        try (AccessCluster.Node node = cluster.new Node(unhooked)) {
+            for (Holder holder : holders) {
+                for (AccessRow row : AccessRow.all()) {
+                    if (holder.targets(row).contains(Target.HOOK_REFUSES)) {
+                        // The backend would approve this channel, so only the missing hook can refuse it.
+                        difference(row, node, holder, Target.HOOK_APPROVES, holder.may(row, Target.HOOK_REFUSES))
+                                .ifPresent(wrong::add);
+                    }
+                }
+            }
+            try (AccessProbe elsewhere = node.rpc(
+                    "Messaging/Publish", token("users", "eve"), AccessCluster.publishing("chat:elsewhere", "1"))) {
+                elsewhere.await("<end>OK");
+            }
+        } finally {
+            unhooked.closeAtOnce();
+        }
+        assertTrue(wrong.isEmpty(), () -> wrong.size() + " differences:\n" + String.join("\n", wrong));
+    }
+
     private static void checkRights(Port port) throws IOException {
         List<String> wrong = new ArrayList<>();
         for (AccessRow row : AccessRow.all()) {
@@ -309,19 +351,20 @@ class AccessMatrixIT {
     }
 
     private static List<String> differences(AccessRow row, AccessCluster.Node node, Holder holder) {
-        List<String> wrong = new ArrayList<>();
-        for (Target target : holder.targets(row)) {
-            String cell = row + " by " + holder.name() + " on " + target + " at " + node.server.id();
-            try (AccessProbe probe = open(row, node, holder, target)) {
-                boolean allowed = (target.isRoom() ? row : row.outsideRooms()).succeeds(probe);
-                if (allowed != holder.may(row, target)) {
-                    wrong.add(cell + (allowed ? ": allowed" : ": denied"));
-                }
-            } catch (AssertionError neither) {
-                wrong.add(cell + ": " + neither.getMessage());
-            }
+        return holder.targets(row).stream()
+                .flatMap(target -> difference(row, node, holder, target, holder.may(row, target)).stream())
+                .toList();
+    }
+
+    private static Optional<String> difference(
+            AccessRow row, AccessCluster.Node node, Holder holder, Target target, boolean expected) {
+        String cell = row + " by " + holder.name() + " on " + target + " at " + node.server.id();
+        try (AccessProbe probe = open(row, node, holder, target)) {
+            boolean allowed = (target.isRoom() ? row : row.outsideRooms()).succeeds(probe);
+            return allowed == expected ? Optional.empty() : Optional.of(cell + (allowed ? ": allowed" : ": denied"));
+        } catch (AssertionError neither) {
+            return Optional.of(cell + ": " + neither.getMessage());
         }
-        return wrong;
     }
 
     private static AccessProbe open(AccessRow row, AccessCluster.Node node, Holder holder, Target target) {
@@ -335,7 +378,7 @@ class AccessMatrixIT {
         "user-with-caps, PUBLIC",
         "user-with-caps, OTHER_NAMESPACE",
         "user-with-caps, HOOK_APPROVES",
-        "unspecified-with-caps, PUBLIC",
+        "default-holders, PUBLIC",
         "cookie, PUBLIC"
     })
     void whatAUserWritesByAnyRouteHasTheirNameAtEveryWayOut(String user, Target target) throws IOException {

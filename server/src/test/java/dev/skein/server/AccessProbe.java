@@ -31,7 +31,7 @@ abstract class AccessProbe implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 30_000;
     private static final String DENIED =
             "PERMISSION_DENIED|UNAUTHENTICATED|HTTP/1.1 40[13]|code\"?: ?(101|103|197|3500|3507)\\b|invalid token"
-                    + "|permission denied|NOT_PARTICIPANT|not a participant";
+                    + "|permission denied|NOT_PARTICIPANT|not a participant|hook for this channel";
 
     private final StringBuilder received = new StringBuilder();
 

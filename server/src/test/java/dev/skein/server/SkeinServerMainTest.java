@@ -83,6 +83,29 @@ class SkeinServerMainTest {
     }
 
     @Test
+    void anOpenNodeOnAllInterfacesIsToldWhatToAdd() throws IOException {
+        String exposed = GOOD.replace(
+                "transport: plaintext", "tls: {certificate: a, key: b, trust: c}\n  listen: {client: '0.0.0.0:7201'}");
+
+        assertEquals(2, run("--config", file(exposed), "--check-config"));
+
+        assertEquals(
+                "node.access: missing (expected: a mapping such as {rootKey: FILE}, or none to let anyone do anything,"
+                        + " because 0.0.0.0:7201 is not a loopback address)",
+                err.toString().strip());
+    }
+
+    @Test
+    void aSecretThatUsersCouldGuessIsRefused() throws IOException {
+        String issuer = GOOD + "  access: {tokens: {secret: %s, audience: skein}}\n";
+
+        assertEquals(2, run("--config", file(issuer.formatted("s".repeat(31))), "--check-config"));
+        assertEquals(0, run("--config", file(issuer.formatted("s".repeat(32))), "--check-config"));
+
+        assertTrue(err.toString().startsWith("node.access.tokens: a short secret (expected: at least 32 bytes)"));
+    }
+
+    @Test
     void aDataDirectoryOfALaterLevelEndsWithSixAndStaysUnchanged() throws IOException {
         String lines = "skein-storage 99\nsomething new\n";
         CRC32C crc = new CRC32C();

@@ -169,7 +169,7 @@ class UserTokensIT {
     @Test
     void aUserCannotChangeTheBackendsMessageOrNameAnotherAuthor() {
         cluster.publish("chat:notice", "1");
-        for (String user : List.of(ANN, token("unspecified", "ann", AccessCluster.caps()))) {
+        for (String user : List.of(ANN, token("defaults", "ann", AccessCluster.caps()))) {
             for (String change : List.of("data: '2' change {kind: 'edit'", "change {kind: 'delete'")) {
                 node.rpc("ServerApi/Publish", user, "channel: 'chat:notice' " + change + " target: 1}")
                         .await("code: 193");
@@ -181,6 +181,26 @@ class UserTokensIT {
                 .await("code: 107");
         cluster.asRoot("ServerApi/Broadcast", "channels: 'chat:notice' data: '2' user: 'bob'");
         cluster.asRoot("Messaging/History", "channel: 'chat:notice'").await("user: \"bob\".*last_serial: 2");
+    }
+
+    @Test
+    void underRetentionByKeyAUserNeedsDeleteToChooseAKey() {
+        cluster.asRoot(
+                "Admin/CreateNamespace",
+                "spec {name: 'keyed' shards: 1 home_region: 'us' survival_goal: SURVIVAL_GOAL_ZONE"
+                        + " retention {latest_per_key: true}}");
+        String caps = "'caps':[{'channels':'*','permissions':['publish'%s]}]";
+        String eve = token("users", "eve", caps.formatted(""));
+        String keyed = publishing("keyed:prices", "1").replace("payload", "key: 'gold' payload");
+        eventually(() -> cluster.asRoot("Messaging/Publish", keyed));
+
+        node.rpc("Messaging/Publish", eve, keyed).await("PERMISSION_DENIED");
+        node.rpc("ServerApi/Publish", eve, "channel: 'keyed:prices' data: '2' key: 'gold'")
+                .await("code: 103");
+
+        node.rpc("Messaging/Publish", eve, keyed.replace("keyed:", "other:")).await("<end>OK");
+        node.rpc("Messaging/Publish", token("users", "mo", caps.formatted(",'delete'")), keyed)
+                .await("<end>OK");
     }
 
     @Test
@@ -227,11 +247,11 @@ class UserTokensIT {
     void aDeletionWithoutAnOwnerCountsForEveryRetry() {
         String purge = "channel: 'chat:jobs' all: true request_id: 'job-1'";
         cluster.publish("chat:jobs", "first");
-        node.rpc("Deletion/DeleteMessages", token("unspecified", "worker-1", AccessCluster.caps()), purge)
+        node.rpc("Deletion/DeleteMessages", token("services", "worker-1", AccessCluster.caps()), purge)
                 .await("<end>OK");
         cluster.publish("chat:jobs", "second");
 
-        for (String sender : List.of(token("unspecified", "worker-2", AccessCluster.caps()), ANN)) {
+        for (String sender : List.of(token("services", "worker-2", AccessCluster.caps()), ANN)) {
             node.rpc("Deletion/DeleteMessages", sender, purge).await("<end>OK");
         }
 
@@ -590,13 +610,6 @@ class UserTokensIT {
                 "pattern: 'other:grün a/*' earliest: true")) {
             pattern.await("found");
         }
-    }
-
-    @Test
-    void theStatusWarnsOnlyOfTheIssuerWithoutHolders() {
-        AccessProbe status = cluster.asRoot("Admin/Status", "");
-        status.await("warnings: \"node.access.issuers\\[2].holders");
-        assertFalse(status.has("issuers\\[[013]]"));
     }
 
     @ParameterizedTest

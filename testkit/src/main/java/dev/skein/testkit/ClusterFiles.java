@@ -115,7 +115,7 @@ final class ClusterFiles {
                                 .formatted(
                                         quoted("root.key"),
                                         quoted("token.secret"),
-                                        settings.userTokens() ? "users" : "unspecified");
+                                        settings.serviceTokens() ? "services" : "users");
     }
 
     private String quoted(String file) {

@@ -15,7 +15,7 @@ record ClusterSettings(
         Optional<String> tokenSecret,
         List<String> webhookAllow,
         Map<String, URI> hooks,
-        boolean userTokens) {
+        boolean serviceTokens) {
 
     /** Of a namespace that names no number. Each shard is a Raft group, and costs time at the start. */
     static final int SHARDS = 2;
@@ -39,7 +39,7 @@ record ClusterSettings(
                 tokenSecret,
                 webhookAllow,
                 hooks,
-                userTokens);
+                serviceTokens);
     }
 
     ClusterSettings withTokenSecret(String secret) {
@@ -47,22 +47,22 @@ record ClusterSettings(
             throw new IllegalArgumentException(
                     "tokenSecret: " + secret.length() + " characters (expected: at least " + SECRET_LENGTH_MIN + ")");
         }
-        return new ClusterSettings(regions, namespaces, Optional.of(secret), webhookAllow, hooks, userTokens);
+        return new ClusterSettings(regions, namespaces, Optional.of(secret), webhookAllow, hooks, serviceTokens);
     }
 
     ClusterSettings withWebhookAllow(String prefix) {
         List<String> allow =
                 Stream.concat(webhookAllow.stream(), Stream.of(prefix)).toList();
-        return new ClusterSettings(regions, namespaces, tokenSecret, allow, hooks, userTokens);
+        return new ClusterSettings(regions, namespaces, tokenSecret, allow, hooks, serviceTokens);
     }
 
     ClusterSettings withHook(String event, URI endpoint) {
         Map<String, URI> all = new TreeMap<>(hooks);
         all.put(event, endpoint);
-        return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, all, userTokens);
+        return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, all, serviceTokens);
     }
 
-    ClusterSettings withUserTokens() {
+    ClusterSettings withServiceTokens() {
         return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, hooks, true);
     }
 }

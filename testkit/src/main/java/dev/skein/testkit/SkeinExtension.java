@@ -75,7 +75,7 @@ public final class SkeinExtension
 
     /**
      * A copy whose nodes require credentials. They accept {@link #apiKey}, which this extension's clients send, and
-     * tokens for the audience {@code skein} that are signed with this HMAC secret.
+     * users' tokens for the audience {@code skein} that are signed with this HMAC secret.
      *
      * @param secret at least 32 characters
      */
@@ -84,11 +84,11 @@ public final class SkeinExtension
     }
 
     /**
-     * As {@link #withTokenSecret}, for tokens that users hold: private channels, namespace options and hooks apply to
-     * them at every port, and they cannot consume groups.
+     * As {@link #withTokenSecret}, for tokens that services hold: only their capabilities limit them, and they can
+     * consume groups.
      */
-    public SkeinExtension withUserTokenSecret(String secret) {
-        return new SkeinExtension(settings.withTokenSecret(secret).withUserTokens());
+    public SkeinExtension withServiceTokenSecret(String secret) {
+        return new SkeinExtension(settings.withTokenSecret(secret).withServiceTokens());
     }
 
     /**

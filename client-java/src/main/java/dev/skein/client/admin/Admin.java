@@ -92,6 +92,12 @@ public interface Admin {
     /** Makes an API key. An attempt whose outcome isn't known may have made one that nobody knows the secret of. */
     CompletableFuture<CreatedKey> createKey(KeySpec spec);
 
+    /** The hooks that the cluster requires. Each node adds its own when it starts. */
+    CompletableFuture<List<RequiredHook>> requiredHooks();
+
+    /** Lets nodes serve users without a hook, until a node starts with it again. Needs feature level 9. */
+    CompletableFuture<Void> removeHook(RequiredHook hook);
+
     /** All API keys, without their secrets. */
     CompletableFuture<List<AccessKey>> keys();
 

@@ -111,6 +111,7 @@ public final class ControlMachine {
             case REVOKE_TOKENS -> RevocationRules.revokeTokens(next, command);
             case IMPORT_REVOCATIONS -> RevocationRules.importAll(next, command);
             case HOLD_REVOCATIONS -> RevocationRules.hold(next, command);
+            case CHANGE_HOOKS -> RequiredHooks.change(next, command.getChangeHooks());
             case RAISE_FEATURE_LEVEL -> FeatureGate.raise(next, command.getRaiseFeatureLevel());
             case DELETE_NAMESPACE -> {
                 NamespaceLifecycle.delete(next, command.getDeleteNamespace());
@@ -147,6 +148,7 @@ public final class ControlMachine {
         if (tooOld != null) {
             throw new Refusal(tooOld);
         }
+        RequiredAccess.checkRegistration(next, node);
         int at = indexOfNode(next, node.getNode());
         if (at < 0) {
             if (node.getStorageIncarnation() != 0) {

@@ -93,6 +93,8 @@ public final class FeatureGate {
             require(state, FeatureLevel.ELASTIC, "removing any node");
         } else if (command.hasImportRevocations() || command.hasHoldRevocations()) {
             require(state, FeatureLevel.COMBINED, "the revocation table");
+        } else if (command.hasChangeHooks()) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "required hooks");
         } else if (command.hasRecordBackup()) {
             require(state, FeatureLevel.COMBINED, "recording a backup");
         } else if (command.getChangeGroup().hasUpdate()) {

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The revocations that a starting node finds in its control log. Until the node reaches a leader, its state is that of
- * its last snapshot, in which those credentials are still valid. Thread-safe.
+ * its last snapshot, in which those credentials are still valid. The same goes for required hooks, and for
+ * the registrations that say which nodes have access control. Thread-safe.
  */
 public final class LoggedRevocations {
 
@@ -36,11 +37,18 @@ public final class LoggedRevocations {
                     .filter(record -> record.kind() == LogRecord.Kind.DATA)
                     .flatMap(record -> ControlMachine.decode(
                             ByteString.copyFrom(record.payload().duplicate())))
-                    .filter(each -> each.hasRevokeTokens() || each.hasRevokeKey() || each.hasImportRevocations())
+                    .filter(LoggedRevocations::concernsAccess)
                     .ifPresent(command -> commands.put(index, command));
         } catch (NodeLogDamagedException corrupt) {
             LOG.warn("control entry {} takes effect only after its repair: {}", index, corrupt.getMessage());
         }
+    }
+
+    private static boolean concernsAccess(ControlCommand command) {
+        return switch (command.getCommandCase()) {
+            case REVOKE_TOKENS, REVOKE_KEY, IMPORT_REVOCATIONS, CHANGE_HOOKS, REGISTER_NODE -> true;
+            default -> false;
+        };
     }
 
     /** The state with the revocations that it has not reached yet. Only for checking credentials. */

@@ -34,6 +34,7 @@ import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.KnownMembers;
 import dev.skein.replication.control.MembershipService;
 import dev.skein.replication.control.ReplicaBudget;
+import dev.skein.replication.control.RequiredAccess;
 import dev.skein.replication.erasure.NodeEraser;
 import dev.skein.replication.erasure.NodeErasureService;
 import dev.skein.replication.group.HostedShard;
@@ -106,12 +107,13 @@ public final class ReplicationNode implements Replication {
      * with new storage that takes a majority of the founding voters.
      *
      * @throws dev.skein.replication.nodelog.StorageRefusedException when the data directory isn't this node's
-     * @throws ReplicationException CLUSTER_MISMATCH or DUPLICATE_NODE
+     * @throws ReplicationException CLUSTER_MISMATCH, DUPLICATE_NODE, or INVALID_ARGUMENT without required access control
      */
     public void start() {
         RunningNode opened = RunningNode.open(config, threads, birth, members, fresh, () -> !closed);
         quarantined = opened.quarantined();
         running = opened;
+        checkAccess(members.state());
         if (quarantined.isPresent()) {
             LOG.error("this node is quarantined and neither votes nor serves: {}", quarantined.get());
             return;
@@ -119,6 +121,7 @@ public final class ReplicationNode implements Replication {
         opened.startLinks(linkService);
         opened.startControl(control);
         controlRuns = true;
+        checkAccess(control.loggedRevocations().addTo(control.state()));
         control.onState(opened.shards().orElseThrow()::follow);
         threads.repeat(0, REGISTER_PAUSE_MILLIS, "registering this node failed", this::registerIfNeeded);
         threads.host.execute(this::registerAtFirstLeader);
@@ -126,6 +129,15 @@ public final class ReplicationNode implements Replication {
         LevelUpgrade upgrade = new LevelUpgrade(config, control, opened, threads.joiner);
         control.onState(state -> upgrade.look());
         threads.repeat(0, UPGRADE_PAUSE_MILLIS, "checking the feature level failed", upgrade::look);
+    }
+
+    /** Runs before the node registers, which would replace the record of its earlier access control. */
+    private void checkAccess(ControlState known) {
+        RequiredAccess.problemStarting(
+                        known, config.self().getNode(), config.self().getAccess())
+                .ifPresent(problem -> {
+                    throw new ReplicationException(Reason.REASON_INVALID_ARGUMENT, problem);
+                });
     }
 
     /** A new cluster's first namespace waits for the feature level, and that waits for every node's report. */

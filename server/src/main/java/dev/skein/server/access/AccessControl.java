@@ -17,7 +17,6 @@ import dev.skein.server.access.token.ChannelGrant;
 import dev.skein.server.access.token.Grant;
 import dev.skein.server.access.token.TokenVerifier;
 import dev.skein.server.config.AccessConfig;
-import dev.skein.server.config.IssuerConfig.Holders;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,7 +87,6 @@ public final class AccessControl implements AutoCloseable {
         tokens = new TokenVerifier(config.issuers(), config.guests().orElse(List.of()), time, this::keysChanged);
         tokens.registerMetrics(metrics);
         metrics.gauge("users.buffered.bytes", () -> buffers::total);
-        config.warnings().forEach(log::warn);
     }
 
     /** Applies the node's hooks to users outside the gateway. Call it before the ports open. */
@@ -165,14 +163,15 @@ public final class AccessControl implements AutoCloseable {
                 first != null ? first : new RefusedCredential(RefusalCause.MISSING, "API key", "missing", expected)));
     }
 
-    /** Whether {@link #authenticateApiKeys} would grant a key that users do not hold. It records no refusal. */
+    /** Whether {@link #authenticateApiKeys} would grant a key. It records no refusal. */
     public boolean hasBackendKey(List<String> offered) {
         return offered.stream().anyMatch(this::isBackendKey);
     }
 
     private boolean isBackendKey(String key) {
         try {
-            return checked(apiKey(key)).heldBy() != Holders.USERS;
+            checked(apiKey(key));
+            return true;
         } catch (RefusedCredential refused) {
             return false;
         }

@@ -18,7 +18,6 @@ import dev.skein.server.access.jwt.RefusedCredential;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.access.token.Grant;
 import dev.skein.server.config.CapabilityRules;
-import dev.skein.server.config.IssuerConfig;
 import dev.skein.server.runtime.loop.TimeSlices;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -398,7 +397,7 @@ public final class Caller implements UserStreams.Stream {
                     Checks.text(
                             "refresh.authorization", "a credential of " + newer.holder(), "one of " + grant.holder()));
         }
-        if (clientPort && (newer.heldBy() == IssuerConfig.Holders.USERS) != rights.isUser()) {
+        if (clientPort && newer.isUser(false) != rights.isUser()) {
             // What the stream has opened was checked by other rules. After this reason, a client connects again.
             return Errors.of(
                     Reason.REASON_CREDENTIAL_EXPIRED,

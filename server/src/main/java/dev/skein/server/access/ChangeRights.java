@@ -9,8 +9,6 @@ import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.access.token.Grant;
-import dev.skein.server.config.IssuerConfig;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import java.util.List;
@@ -93,11 +91,8 @@ public record ChangeRights(Caller caller) {
         return denied == null ? mayChange(channel, message.getChange()) : denied;
     }
 
-    /** A token may be in a browser's hands, unless its issuer is declared to serve only services. */
     boolean isService() {
-        return !caller.rights().isUser()
-                && (caller.grant().heldBy() == IssuerConfig.Holders.SERVICES
-                        || !(caller.grant().source() instanceof Grant.Token));
+        return !caller.rights().isUser();
     }
 
     private Error foreign(String named) {

@@ -21,7 +21,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.token.Capabilities;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.CapabilityRules;
-import dev.skein.server.config.IssuerConfig.Holders;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
@@ -88,8 +87,7 @@ public final class ChannelRights {
 
     /** Whether private channels, namespace options and hooks apply. */
     public boolean isUser() {
-        Holders heldBy = caller.grant().heldBy();
-        return heldBy == Holders.USERS || (heldBy == Holders.UNSPECIFIED && gateway != null);
+        return caller.grant().isUser(gateway != null);
     }
 
     /** See {@link Caller#user}. */
@@ -147,7 +145,7 @@ public final class ChannelRights {
         // A producer's retry must have the same bytes at a node of an earlier release.
         boolean asEarlierReleases =
                 !section.producer().isEmpty() && access.state().featureLevel() < FeatureLevel.IDENTITY;
-        return asEarlierReleases ? isUser() && changes : isUser() || changes;
+        return changes || !asEarlierReleases;
     }
 
     /**
@@ -395,6 +393,13 @@ public final class ChannelRights {
         boolean choosesId = gateway == null && !message.getMessageId().isEmpty();
         Error denied = denial(choosesId ? PERMISSION_PUBLISH : ChangeRights.permission(message.getChange()), channel);
         denied = denied == null ? new ChangeRights(caller).maySend(channel, message) : denied;
+        // The key would remove the message of whoever used it before. At the gateway, only a hook sets one.
+        if (denied == null
+                && sendsAsItself()
+                && !message.getKey().isEmpty()
+                && namespaceOf(channel).getRetention().getLatestPerKey()) {
+            denied = missingPermission(Permission.PERMISSION_DELETE, channel);
+        }
         return denied == null && checksPayloads(channel) && ChangeKinds.hasPayload(message.getChange())
                 ? rules(channel).payloadProblem(message.getPayload())
                 : denied;

@@ -33,16 +33,4 @@ public record AccessConfig(
 
         public static final ConnectionQuota NONE = new ConnectionQuota(0, 0, 0);
     }
-
-    /** Settings that are valid, but may give users more than was intended. */
-    public List<String> warnings() {
-        return issuers.stream()
-                .filter(issuer -> issuer.holders() == IssuerConfig.Holders.UNSPECIFIED
-                        && issuer.clientPort()
-                        && issuer.accepts() != IssuerConfig.Accepts.SUBSCRIPTION)
-                .map(issuer -> issuer.name() + ".holders is not set: at the gRPC port, tokens with caps can consume"
-                        + " groups, and skip private channels, namespace options and hooks; set it to users or"
-                        + " services, or set clientPort: false")
-                .toList();
-    }
 }

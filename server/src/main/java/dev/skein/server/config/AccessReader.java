@@ -24,7 +24,18 @@ final class AccessReader {
 
     private AccessReader() {}
 
-    static AccessConfig read(Section section) {
+    /** Empty if the {@code node} part has no {@code access}, or {@code access: none}. */
+    static Optional<AccessConfig> read(Section node) {
+        if (!node.isText(Options.ACCESS)) {
+            return node.optionalSection(Options.ACCESS).map(AccessReader::mapping);
+        }
+        // Any other text may be a secret, so it is not shown.
+        node.secret(Options.ACCESS.restricted("none"::equals, "a mapping, or none"), "none"::equals);
+        node.print(Options.ACCESS, "none");
+        return Optional.empty();
+    }
+
+    private static AccessConfig mapping(Section section) {
         return new AccessConfig(
                 section.find(Options.ROOT_KEY),
                 issuers(section),

@@ -25,14 +25,12 @@ public record IssuerConfig(
         boolean clientPort,
         Holders holders) {
 
-    /** Who holds a credential. This decides where private channels, namespace options and hooks apply to it. */
+    /** Who holds a token. This decides whether private channels, namespace options and hooks apply to it. */
     public enum Holders {
         /** They apply at every port. */
         USERS,
         /** They apply nowhere. */
-        SERVICES,
-        /** They apply only to clients of the gateway. */
-        UNSPECIFIED
+        SERVICES
     }
 
     /** Types of token. A subscription token has a {@code channel} claim. */
@@ -44,8 +42,7 @@ public record IssuerConfig(
 
     /** An issuer with the defaults of its profile. */
     public static IssuerConfig of(String name, KeySource keys, ClaimRules claims) {
-        return new IssuerConfig(
-                name, keys, claims, List.of(), Accepts.ALL, !claims.isCentrifugo(), Holders.UNSPECIFIED);
+        return new IssuerConfig(name, keys, claims, List.of(), Accepts.ALL, !claims.isCentrifugo(), Holders.USERS);
     }
 
     static boolean isHttps(String text) {

@@ -1,8 +1,11 @@
 package dev.skein.server.config;
 
+import dev.skein.proto.admin.v1.RequiredHook;
+import dev.skein.proto.replication.v1.NodeAccess;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,6 +19,7 @@ import java.util.Optional;
  * @param transport how its connections are protected
  * @param compression of its connections to nodes of other regions
  * @param access who may use the client port; empty: everybody
+ * @param declaredOpen whether the file says {@code access: none}
  * @param edge the gateway for browsers and phones; empty: none
  * @param webhooks where it may send webhooks
  * @param dataDirectory everything it stores; belongs to one node of one cluster. A gateway does not use it
@@ -42,6 +46,7 @@ public record NodeConfig(
         TransportConfig transport,
         Compression compression,
         Optional<AccessConfig> access,
+        boolean declaredOpen,
         Optional<EdgeConfig> edge,
         WebhookConfig webhooks,
         Path dataDirectory,
@@ -75,5 +80,27 @@ public record NodeConfig(
 
     public boolean isGateway() {
         return role == Role.GATEWAY;
+    }
+
+    /** What the cluster is told about {@link #access}. */
+    public NodeAccess reportedAccess() {
+        if (access.isPresent()) {
+            return NodeAccess.NODE_ACCESS_CONTROLLED;
+        }
+        return declaredOpen ? NodeAccess.NODE_ACCESS_NONE : NodeAccess.NODE_ACCESS_OMITTED;
+    }
+
+    /** Each pattern of the subscribe and publish hooks. A node without one of the other hooks allows nothing more. */
+    public List<RequiredHook> channelHooks() {
+        return edge.stream()
+                .flatMap(gateway -> gateway.hooks().stream())
+                .filter(hook -> hook.event() == HookConfig.Event.SUBSCRIBE || hook.event() == HookConfig.Event.PUBLISH)
+                .flatMap(hook -> hook.scope().stream()
+                        .map(pattern -> RequiredHook.newBuilder()
+                                .setEvent(hook.event().word())
+                                .setChannels(pattern)
+                                .build()))
+                .distinct()
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package dev.skein.server.config;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.text.Durations;
+import dev.skein.core.tls.Loopback;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
 import dev.skein.server.config.NodeConfig.Role;
@@ -17,6 +18,9 @@ final class NodeReader {
 
     private static final int ALLOW_MAX = 256;
 
+    private static final String ACCESS_EXPECTED =
+            "a mapping such as {rootKey: FILE}, or none to let anyone do anything, because ";
+
     private NodeReader() {}
 
     static NodeConfig read(Section section, ClusterConfig cluster) {
@@ -31,7 +35,9 @@ final class NodeReader {
         Section listen = section.section(Options.NODE_LISTEN);
         String peerListen = listen.get(Options.PEER_LISTEN, self.peer());
         String clientListen = listen.get(Options.CLIENT_LISTEN, self.client());
-        return new NodeConfig(
+        boolean declaredOpen = section.isText(Options.ACCESS);
+        boolean controlled = section.has(Options.ACCESS) && !declaredOpen;
+        NodeConfig node = new NodeConfig(
                 self,
                 founder.isPresent(),
                 role,
@@ -39,8 +45,9 @@ final class NodeReader {
                 clientListen,
                 PortReader.transport(section, addresses(self, cluster, peerListen, clientListen)),
                 section.get(Options.COMPRESSION),
-                section.optionalSection(Options.ACCESS).map(AccessReader::read),
-                section.optionalSection(Options.EDGE).map(edge -> PortReader.edge(edge, section.has(Options.ACCESS))),
+                AccessReader.read(section),
+                declaredOpen,
+                section.optionalSection(Options.EDGE).map(edge -> PortReader.edge(edge, controlled)),
                 webhooks(section.section(Options.WEBHOOKS)),
                 dataDirectory(section, role),
                 section.find(Options.METRICS),
@@ -56,6 +63,29 @@ final class NodeReader {
                 shedding(section.section(Options.SHEDDING)),
                 section.integer(Options.FEATURE_LEVEL_MAX),
                 section.integer(Options.REPLICAS_MAX));
+        if (!section.has(Options.ACCESS)) {
+            exposure(node).ifPresent(why -> section.refuse(Options.ACCESS, "missing", ACCESS_EXPECTED + why));
+        }
+        return node;
+    }
+
+    /** Why other machines may reach one of the node's ports. */
+    private static Optional<String> exposure(NodeConfig node) {
+        Stream<Optional<String>> optional = Stream.of(
+                node.metrics(),
+                node.edge().map(EdgeConfig::listen),
+                node.edge().flatMap(EdgeConfig::advertisedUrl).map(AdvertisedUrl::address));
+        return Stream.concat(
+                        Stream.of(
+                                node.self().client(),
+                                node.clientListen(),
+                                node.self().peer(),
+                                node.peerListen()),
+                        optional.flatMap(Optional::stream))
+                .filter(address -> !address.isEmpty() && !Loopback.isLoopback(Address.host(address)))
+                .findFirst()
+                .map(address -> address + " is not a loopback address")
+                .or(() -> node.edge().filter(EdgeConfig::proxied).map(edge -> "the gateway is behind a proxy"));
     }
 
     private static Stream<String> addresses(NodeEntry self, ClusterConfig cluster, String... listen) {

@@ -152,7 +152,9 @@ final class Options {
 
     static final Option<String> ACCESS = NODE.mapping("access")
             .help("Authentication. Whatever no credential allows is denied.")
-            .unset("{}   Authentication by API keys and tokens. Unset: anyone may do anything.");
+            .details("In place of the mapping, `none` lets anyone do anything. So does leaving it out, which only a node"
+                    + " on loopback addresses accepts.")
+            .unset("{}   Authentication by API keys and tokens. Unset, on loopback only, or none: anyone may do anything.");
     static final Option<Path> ROOT_KEY = ACCESS.path("rootKey", "a file")
             .help("File with root.SECRET, a key with every permission on this node.")
             .details("The secret has 32 to 256 characters. The file is read at start.");
@@ -171,7 +173,7 @@ final class Options {
             .help("PEM key that verifies tokens; reloaded every second.")
             .details("An RSA, EC or Ed25519 public key, or a certificate.");
     static final Option<String> SECRET = secret(TOKENS, "secret")
-            .details("A shared HMAC secret. Under 32 bytes, the node logs a warning.");
+            .details("A shared HMAC secret of at least 32 bytes.");
     static final Option<Path> SECRET_FILE = secretFile(TOKENS, "secretFile")
             .details("The same secret from a file, which is reloaded every second.");
     static final Option<String> JWKS_URL = TOKENS.text("jwksUrl", URL)
@@ -198,11 +200,10 @@ final class Options {
     static final Option<String> USER_CLAIM = TOKENS.value("userClaim", "sub", filled("the name of a claim"))
             .help("The claim that names the user.");
     static final Option<String> TOKEN_ALLOW = rules(TOKENS).help("Capabilities of tokens without a caps claim.");
-    static final Option<IssuerConfig.Holders> HOLDERS = TOKENS.word("holders", IssuerConfig.Holders.UNSPECIFIED)
+    static final Option<IssuerConfig.Holders> HOLDERS = TOKENS.word("holders", IssuerConfig.Holders.USERS)
             .help("Who holds these tokens: users or services.")
             .details("Private channels, namespace options and hooks apply to users at every port, and users cannot"
-                    + " consume groups. Services are limited only by their capabilities. If unspecified, a token"
-                    + " without `caps` is a user's, and one with `caps` skips those rules at the gRPC port.");
+                    + " consume groups. Services are limited only by their capabilities.");
     static final Option<IssuerConfig.Accepts> ACCEPTS = TOKENS.word("accepts", IssuerConfig.Accepts.ALL)
             .help("Token types: all, connection or subscription.");
     static final Option<Boolean> TOKEN_CLIENT_PORT = TOKENS.value("clientPort", true, ValueType.FLAG)

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessConfigTest {
 
@@ -22,6 +24,25 @@ class AccessConfigTest {
                 Optional.of(new AccessConfig(
                         Optional.empty(), List.of(), List.of(), Optional.empty(), ConnectionQuota.NONE)),
                 read("  access: {}\n").node().access());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "metrics: '0.0.0.0:7202'",
+                "edge: {listen: '0.0.0.0:7203', tls: {certificate: a, key: b}}",
+                "edge: {listen: '127.0.0.1:7203', transport: proxied}",
+                "edge: {listen: '127.0.0.1:7203', advertised: 'https://chat.example'}"
+            })
+    void anOpenNodeThatOthersMayReachMustSaySo(String listener) {
+        refused("node.access: missing (expected: a mapping such as", "  " + listener + "\n");
+
+        SkeinConfig open = read("  access: none\n  " + listener + "\n");
+
+        assertEquals(Optional.empty(), open.node().access());
+        assertEquals(
+                open.node(),
+                SkeinConfig.parse(ConfigPrinter.print(open), "printed").node());
     }
 
     @Test
@@ -50,7 +71,8 @@ class AccessConfigTest {
         refused(
                 "node.access.tokens.lifetimeMax: 32d",
                 "  access: {tokens: {jwks: /j, audience: a, lifetimeMax: 32d}}\n");
-        refused("node.access: true (expected: a mapping)", "  access: true\n");
+        refused("node.access: not shown (expected: a mapping, or none)", "  access: true\n");
+        refused("node.access.tokens.holders: unspecified", "  access: {tokens: {jwks: /j, holders: unspecified}}\n");
         refused("node.access.connectionStreams: -1", "  access: {connectionStreams: -1}\n");
     }
 

@@ -28,7 +28,7 @@ class EdgeConfigTest {
                 "listen: \"127.0.0.1:7300\", transport: tls, tls: {certificate: a.pem, key: a-key.pem, reload: 1s}"
             })
     void whatIsPrintedIsReadAgainAsTheSame(String edge) {
-        SkeinConfig config = read("  edge: {" + edge + "}\n");
+        SkeinConfig config = read("  access: none\n  edge: {" + edge + "}\n");
         assertEquals(
                 config.node(),
                 SkeinConfig.parse(ConfigPrinter.print(config), "printed").node());
@@ -45,7 +45,7 @@ class EdgeConfigTest {
 
     @Test
     void aProxyMayLetAnybodyInAlsoToALoopbackAddress() {
-        EdgeConfig edge = read("  edge: {listen: \"127.0.0.1:7300\", transport: proxied}\n")
+        EdgeConfig edge = read("  access: {}\n  edge: {listen: \"127.0.0.1:7300\", transport: proxied}\n")
                 .node()
                 .edge()
                 .orElseThrow();
@@ -98,7 +98,7 @@ class EdgeConfigTest {
     }
 
     private static SkeinConfig advertising(String text) {
-        return read("  edge: {listen: '127.0.0.1:0', advertised: '" + text + "'}\n");
+        return read("  access: {}\n  edge: {listen: '127.0.0.1:0', advertised: '" + text + "'}\n");
     }
 
     private static SkeinConfig read(String nodeOptions) {

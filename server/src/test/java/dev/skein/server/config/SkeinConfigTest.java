@@ -183,7 +183,7 @@ class SkeinConfigTest {
 
     @Test
     void anyAddressMayBeUsedWithTls() {
-        String text = ConfigText.with("transport: plaintext", "tls: {certificate: a, key: b, trust: c}")
+        String text = ConfigText.with("transport: plaintext", "tls: {certificate: a, key: b, trust: c}\n  access: {}")
                 .replace("127.0.0.1:7101", "10.0.1.1:7101");
 
         TransportConfig.Tls tls = (TransportConfig.Tls)

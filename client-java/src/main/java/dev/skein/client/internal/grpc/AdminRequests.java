@@ -18,6 +18,7 @@ import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.PlanQuery;
 import dev.skein.client.admin.PlanReport;
 import dev.skein.client.admin.ReplicaRow;
+import dev.skein.client.admin.RequiredHook;
 import dev.skein.client.admin.StopCheck;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.core.FeatureLevel;
@@ -134,6 +135,16 @@ public final class AdminRequests implements Admin {
                         false,
                         (channel, millis, answer) -> stub(channel, millis).deleteNamespace(request, answer))
                 .thenApply(done -> null);
+    }
+
+    @Override
+    public CompletableFuture<List<RequiredHook>> requiredHooks() {
+        return new HookRequests(calls).list();
+    }
+
+    @Override
+    public CompletableFuture<Void> removeHook(RequiredHook hook) {
+        return new HookRequests(calls).remove(hook);
     }
 
     @Override

@@ -5,21 +5,22 @@ import dev.skein.core.tls.PemFile;
 import dev.skein.server.access.jwt.VerificationKey;
 import dev.skein.server.config.IssuerConfig;
 import dev.skein.server.config.KeySource;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Keys from the configuration or from a file: a JWK set, a PEM public key or a shared secret. */
 final class LocalKeys implements KeyProvider {
 
-    private static final int SECRET_BYTES_ADVISED = 32;
-
     private final IssuerConfig issuer;
     private final CurrentKeys keys;
+
+    /** Only a development node starts with a short secret. No other may load one later. */
+    private final boolean allowsShortSecret;
 
     LocalKeys(IssuerConfig issuer, Runnable onChange) throws AccessFileException {
         this.issuer = issuer;
         this.keys = new CurrentKeys(issuer.name(), read(issuer), onChange);
+        this.allowsShortSecret = SecretLength.isShort(issuer);
     }
 
     @Override
@@ -29,6 +30,9 @@ final class LocalKeys implements KeyProvider {
 
     @Override
     public synchronized void load() throws AccessFileException {
+        if (!allowsShortSecret) {
+            SecretLength.check(issuer);
+        }
         keys.set(read(issuer));
     }
 
@@ -55,13 +59,7 @@ final class LocalKeys implements KeyProvider {
             return publicKey(issuer.name() + ".publicKey", source.file());
         }
         String secret = SecretFiles.value(issuer.name(), ((KeySource.SharedSecret) issuer.keys()).secret());
-        boolean weak = secret.getBytes(StandardCharsets.UTF_8).length < SECRET_BYTES_ADVISED;
-        return new KeySet(
-                List.of(VerificationKey.ofSecret(secret)),
-                weak
-                        ? List.of("the secret is shorter than " + SECRET_BYTES_ADVISED
-                                + " bytes, so anyone with a token may be able to guess it; use a longer one")
-                        : List.of());
+        return new KeySet(List.of(VerificationKey.ofSecret(secret)), List.of());
     }
 
     private static KeySet publicKey(String option, Path file) throws AccessFileException {

@@ -19,18 +19,11 @@ import java.util.List;
  * @param capabilities what it allows
  * @param quota what all who hold it may have together on this node
  * @param expiresMs wall-clock milliseconds; {@link Long#MAX_VALUE}: never
- * @param heldBy decides where the rules for users apply
  */
-public record Grant(
-        Source source, String holder, Capabilities capabilities, Quota quota, long expiresMs, Holders heldBy) {
+public record Grant(Source source, String holder, Capabilities capabilities, Quota quota, long expiresMs) {
 
     /** The holder of guests and of tokens without a user. */
     private static final String GUEST = "guest";
-
-    /** The grant of an API key, or of a client that only the gateway admits. */
-    public Grant(Source source, String holder, Capabilities capabilities, Quota quota, long expiresMs) {
-        this(source, holder, capabilities, quota, expiresMs, Holders.UNSPECIFIED);
-    }
 
     /** Where a grant comes from. */
     public sealed interface Source {}
@@ -86,6 +79,14 @@ public record Grant(
         return new Grant(new Guest(), GUEST, Capabilities.of(allow), Quota.getDefaultInstance(), Long.MAX_VALUE);
     }
 
+    /**
+     * Whether the rules for users apply. A token's issuer decides. Any other credential is a user's where a client of
+     * the gateway presents it.
+     */
+    public boolean isUser(boolean atGateway) {
+        return source instanceof Token token ? token.issuer().config().holders() == Holders.USERS : atGateway;
+    }
+
     public boolean isAnonymous() {
         return holder.equals(GUEST);
     }
@@ -101,6 +102,6 @@ public record Grant(
 
     /** The same until then. */
     public Grant endingAt(long wallMillis) {
-        return new Grant(source, holder, capabilities, quota, wallMillis, heldBy);
+        return new Grant(source, holder, capabilities, quota, wallMillis);
     }
 }

@@ -18,7 +18,6 @@ import dev.skein.server.access.keys.Issuer;
 import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.config.ClaimRules;
 import dev.skein.server.config.IssuerConfig.Accepts;
-import dev.skein.server.config.IssuerConfig.Holders;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.HashSet;
@@ -64,7 +63,7 @@ final class TokenClaims {
             if (endMs <= nowMs) {
                 throw TokenTimes.expired("token expire_at", endMs, nowMs);
             }
-            return new Grant(source, source.holder(), capabilities, Quota.getDefaultInstance(), endMs, heldBy());
+            return new Grant(source, source.holder(), capabilities, Quota.getDefaultInstance(), endMs);
         } catch (IllegalArgumentException wrong) {
             throw new RefusedCredential(RefusalCause.CLAIMS, "token " + wrong.getMessage());
         }
@@ -88,11 +87,6 @@ final class TokenClaims {
         } catch (IllegalArgumentException wrong) {
             throw new RefusedCredential(RefusalCause.CLAIMS, "token " + wrong.getMessage());
         }
-    }
-
-    private Holders heldBy() {
-        Holders declared = issuer.config().holders();
-        return declared == Holders.UNSPECIFIED && claims.get("caps") == null ? Holders.USERS : declared;
     }
 
     /** The profile centrifugo ignores what it does not understand here, as it does with unknown claims. */

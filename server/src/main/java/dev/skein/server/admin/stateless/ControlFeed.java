@@ -107,8 +107,12 @@ public final class ControlFeed {
                 regions.get().contains(gateway.getRegion()),
                 Reason.REASON_INVALID_ARGUMENT,
                 Checks.text("node.region", gateway.getRegion(), "one of " + String.join(", ", regions.get())));
+        // From this level on, a gateway reads in the state that it must stop. Refused here, it would serve on.
+        boolean checksItself = FeatureGate.level(state) >= FeatureLevel.SAFE_DEFAULTS;
         refuseUnless(
-                gateway.getAccessControl() || context.config().node().access().isEmpty(),
+                checksItself
+                        || gateway.getAccessControl()
+                        || context.config().node().access().isEmpty(),
                 Reason.REASON_INVALID_ARGUMENT,
                 Checks.text("node.access", "missing", "access control, as on storage node " + context.id()));
     }

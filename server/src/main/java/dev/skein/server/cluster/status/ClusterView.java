@@ -10,11 +10,13 @@ import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Placement;
+import dev.skein.replication.control.RequiredAccess;
 import dev.skein.replication.control.Topology;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberState;
@@ -32,21 +34,15 @@ public final class ClusterView {
     private final Replication replication;
     private final RouterNode router;
     private final Supplier<MemberRecord> facts;
-    private final List<String> warnings;
 
-    /**
-     * @param facts this node's own facts, newest
-     * @param warnings this node's risky settings
-     */
+    /** @param facts this node's own facts, newest */
     public ClusterView(
             NodeId self,
             ClusterConfig cluster,
             String clusterId,
             Replication replication,
             RouterNode router,
-            Supplier<MemberRecord> facts,
-            List<String> warnings) {
-        this.warnings = warnings;
+            Supplier<MemberRecord> facts) {
         this.self = self;
         this.cluster = cluster;
         this.clusterId = clusterId;
@@ -74,12 +70,18 @@ public final class ClusterView {
         return status.setClusterId(clusterId)
                 .setClusterName(cluster.name())
                 .setAnsweredBy(self.value())
-                .addAllWarnings(warnings)
+                .addAllWarnings(warnings(snapshot.control()))
                 .addAllNodes(report.nodes())
                 .addAllNamespaces(report.namespaces(everyShard))
                 .setControl(report.control(voters))
                 .setFeatureLevel(FeatureGate.level(snapshot.control()))
                 .build();
+    }
+
+    private static List<String> warnings(ControlState control) {
+        return RequiredAccess.stillOpen(control).stream()
+                .map(node -> "node " + node + " still admits everybody; restart it with node.access")
+                .toList();
     }
 
     /** Refuses a node that nobody has heard of. */

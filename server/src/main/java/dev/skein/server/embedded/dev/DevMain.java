@@ -8,7 +8,9 @@ import dev.skein.core.Checks;
 import dev.skein.core.FileTree;
 import dev.skein.replication.store.NativeRocks;
 import dev.skein.server.ForegroundNode;
+import dev.skein.server.SkeinServer;
 import dev.skein.server.config.ConfigException;
+import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.startup.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -80,15 +83,15 @@ public final class DevMain implements Callable<Integer> {
             names = "--token-secret",
             paramLabel = "SECRET",
             description = "Require credentials: a JWT for the audience skein that is signed with this HMAC secret, or"
-                    + " the secret itself as an API key.")
+                    + " the secret itself as an API key with every permission.")
     private @Nullable String tokenSecret;
 
     @Option(
             names = "--token-holders",
             paramLabel = "WHO",
             description = "Who holds the tokens: users, to whom private channels, namespace options and hooks apply at"
-                    + " every port, or services.")
-    private String tokenHolders = "unspecified";
+                    + " every port, or services. Default: ${DEFAULT-VALUE}.")
+    private String tokenHolders = "users";
 
     @Option(
             names = "--allow-host",
@@ -183,8 +186,14 @@ public final class DevMain implements Callable<Integer> {
     }
 
     private int runIn(Path directory, DevNode node, Runnable afterSignal) {
-        ExitCode ended = new ForegroundNode(err(), server -> announce(node, directory), afterSignal)
-                .run(node.config(directory, webhookAllow, hooks, hosts, tokenHolders), this::bound);
+        SkeinConfig config = node.config(directory, webhookAllow, hooks, hosts, tokenHolders);
+        Consumer<SkeinServer> onReady = server -> {
+            if (data != null) {
+                DevHooks.retain(config.node().channelHooks(), shown(node.client()), node.tokenSecret());
+            }
+            announce(node, directory);
+        };
+        ExitCode ended = new ForegroundNode(err(), onReady, afterSignal).run(config, this::bound);
         if (ended == ExitCode.DATA_DIRECTORY_REFUSED) {
             fail(ended, "--data needs a new directory, or one that skein dev used before.");
         }

@@ -1,5 +1,6 @@
 package dev.skein.server.embedded.dev;
 
+import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.config.SkeinConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * The addresses and the configuration of a development node. Its four ports are those of a local cluster's first node.
  *
  * @param port for gRPC clients; the peer port is just below it, and the metrics and gateway ports are just above
- * @param tokenSecret turns access control on; it verifies tokens, and is also an API key
+ * @param tokenSecret turns access control on; it verifies tokens, and is also an API key with every permission
  */
 @SuppressWarnings("InlineFormatString") // the templates are long
 record DevNode(int port, Optional<String> tokenSecret) {
@@ -51,7 +52,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
     private static final String ACCESS = """
               access:
                 tokens: {secret: %1$s, audience: skein, holders: %2$s}
-                apiKeys: [{name: dev, key: %1$s, clientPort: true}]
+                apiKeys: [{name: dev, key: %1$s, clientPort: true, allow: %3$s}]
             """;
 
     private static final String HOOK = "{event: %s, endpoint: %s, httpHeaders: [Cookie, Origin]}";
@@ -95,9 +96,10 @@ record DevNode(int port, Optional<String> tokenSecret) {
     SkeinConfig config(
             Path data, List<String> webhookAllow, Map<String, String> hooks, List<String> hosts, String holders) {
         String directory = quote(data.toAbsolutePath().toString().replace("$", "$$"));
+        String everything = CapabilityRules.format(CapabilityRules.EVERYTHING.getFirst());
         String access = tokenSecret
-                .map(secret -> ACCESS.formatted(literal(secret), literal(holders)))
-                .orElse("");
+                .map(secret -> ACCESS.formatted(literal(secret), literal(holders), literal(everything)))
+                .orElse("  access: none\n");
         List<String> hookEntries = hooks.entrySet().stream()
                 .map(hook -> HOOK.formatted(literal(hook.getKey()), literal(hook.getValue())))
                 .toList();

@@ -16,9 +16,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.config.HookConfig.Event;
-import dev.skein.server.config.NodeConfig;
 import dev.skein.server.gateway.hook.ClientHooks;
-import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.hook.Hooks;
@@ -30,30 +28,20 @@ import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
 /** Asks the gateway's subscribe and publish hooks about users at the gRPC port. Thread-safe. */
 public final class ClientPortHooks implements ChannelHooks {
-    private static final ClientRequest GRPC = new ClientRequest("grpc", Map.of());
     private static final int ID_LENGTH = 32;
 
     private final Hooks hooks;
     private final TimeSource time;
-    private final List<ChannelPattern> subscribeScopes;
 
-    public ClientPortHooks(Hooks hooks, NodeConfig node, TimeSource time) {
+    public ClientPortHooks(Hooks hooks, TimeSource time) {
         this.hooks = hooks;
         this.time = time;
-        this.subscribeScopes = node.edge().stream()
-                .flatMap(edge -> edge.hooks().stream())
-                .filter(hook -> hook.event() == Event.SUBSCRIBE)
-                .flatMap(hook -> hook.scope().isEmpty() ? Stream.of("*") : hook.scope().stream())
-                .map(ChannelPattern::parse)
-                .toList();
     }
 
     @Override
@@ -67,7 +55,7 @@ public final class ClientPortHooks implements ChannelHooks {
 
     @Override
     public boolean coverAny(ChannelPattern channels) {
-        return subscribeScopes.stream().anyMatch(scope -> scope.covers(channels) || channels.covers(scope));
+        return hooks.coverAny(channels);
     }
 
     @Override
@@ -97,13 +85,13 @@ public final class ClientPortHooks implements ChannelHooks {
 
         Requests(Caller caller, Loop loop) {
             this.caller = caller;
-            this.client = new ClientHooks(hooks, loop, time, GRPC, caller.clientId(), false);
+            this.client = new ClientHooks(hooks, loop, time, ClientHooks.GRPC, caller.clientId(), false);
         }
 
         @Override
         public Runnable subscribe(String channel, LongConsumer approved, Consumer<ChannelHooks.Denial> denied) {
             client.attach(caller.connectionClaims().meta());
-            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel));
+            Hook hook = hooks.toAsk(Event.SUBSCRIBE, channel);
             ClientHooks.Call call = client.inChannel(hook, caller.user(), channel, ByteString.EMPTY, outcome -> {
                 if (!(outcome instanceof HookOutcome.Approved approval)) {
                     denied.accept(denial(outcome));
@@ -154,7 +142,7 @@ public final class ClientPortHooks implements ChannelHooks {
                 Consumer<ChannelHooks.Approval> approved,
                 Consumer<ChannelHooks.Denial> denied) {
             client.attach(caller.connectionClaims().meta());
-            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.PUBLISH, channel));
+            Hook hook = hooks.toAsk(Event.PUBLISH, channel);
             client.publish(
                     hook,
                     caller.user(),

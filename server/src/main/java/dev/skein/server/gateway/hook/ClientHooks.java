@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -32,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * after {@link #close}.
  */
 public final class ClientHooks {
+
+    /** Stands for the opening request of a client at the gRPC port. */
+    public static final ClientRequest GRPC = new ClientRequest("grpc", Map.of());
 
     private final Hooks hooks;
     private final Loop loop;
@@ -144,7 +146,7 @@ public final class ClientHooks {
             @Nullable BiConsumer<String, HookOutcome.Refused> leftOut,
             Consumer<HookOutcome> then) {
         BiConsumer<String, Consumer<HookOutcome>> ask = (channel, answered) -> {
-            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel));
+            Hook hook = hooks.toAsk(Event.SUBSCRIBE, channel);
             Call call = new Call(
                     hook,
                     HookRequest.newBuilder().setUser(user).setChannel(spelling(channel)),
@@ -158,7 +160,7 @@ public final class ClientHooks {
                 .start(channels, content)) {
             // A marker must not overtake the publishes that wait for their hook.
             String first = channels.get(0);
-            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, first));
+            Hook hook = hooks.toAsk(Event.SUBSCRIBE, first);
             inTurn(hook, first, () -> then.accept(ReadApproval.NOT_ASKED));
         }
     }
@@ -246,6 +248,9 @@ public final class ClientHooks {
         if (call.onlyWaits) {
             return CompletableFuture.completedFuture(ReadApproval.NOT_ASKED);
         }
+        if (call.hook.isMissing()) {
+            return CompletableFuture.completedFuture(refusalWithout(call.hook));
+        }
         HookConfig.Format format = call.hook.config().format();
         HookRequest.Builder request = call.request;
         ByteString data = request.getData();
@@ -275,6 +280,18 @@ public final class ClientHooks {
                         client.hashCode() + reads++,
                         () -> call.hook.call(request.getUser(), headers, body))
                 : call.hook.call(request.getUser(), headers, body);
+    }
+
+    /**
+     * A gateway lacks a hook while the nodes restart with it one by one, so its clients try again. A gRPC client may be
+     * at a node that has no gateway and never gets the hook, so it is refused for good.
+     */
+    private HookOutcome refusalWithout(Hook missing) {
+        String event = missing.config().event().word();
+        String text = Checks.text(
+                "node.edge.hooks", "no " + event + " hook for this channel", "the one that skein hooks list shows");
+        return new HookOutcome.Refused(
+                (opening.equals(GRPC) ? Refusal.PERMISSION_DENIED : Refusal.INTERNAL).error(text));
     }
 
     /** From the least trusted source to the most trusted, which wins. */

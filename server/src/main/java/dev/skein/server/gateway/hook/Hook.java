@@ -14,11 +14,14 @@ import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.FairQueue;
 import dev.skein.server.runtime.outbound.BackendClient;
+import java.net.URI;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,6 +44,7 @@ public final class Hook {
 
     private static final Logger log = LoggerFactory.getLogger(Hook.class);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final URI NO_ENDPOINT = URI.create("missing:hook");
 
     private enum Label {
         APPROVED,
@@ -87,6 +91,30 @@ public final class Hook {
         latency = metrics.timer("edge.hook.latency{event=" + event + "}");
         pending = metrics.counter("edge.hook.pending{event=" + event + "}");
         nextLogNanos = new AtomicLong(time.nanoTime());
+    }
+
+    /** Stands in for a hook that the cluster requires and this node lacks. It has no endpoint, and is never called. */
+    static Hook missing(HookConfig.Event event) {
+        HookConfig config = new HookConfig(
+                "a missing hook",
+                event,
+                NO_ENDPOINT,
+                List.of(),
+                List.of(),
+                Duration.ZERO,
+                1,
+                Optional.empty(),
+                new HookConfig.Format(List.of(), List.of(), Map.of(), false, false),
+                Map.of());
+        return new Hook(
+                config,
+                request -> CompletableFuture.failedFuture(new IllegalStateException(config + " was called")),
+                TimeSource.system(),
+                new MetricRegistry());
+    }
+
+    boolean isMissing() {
+        return config.endpoint().equals(NO_ENDPOINT);
     }
 
     public HookConfig config() {

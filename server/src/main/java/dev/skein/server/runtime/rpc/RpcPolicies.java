@@ -21,6 +21,8 @@ import dev.skein.proto.admin.v1.BalancerGrpc;
 import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.GroupsGrpc;
+import dev.skein.proto.admin.v1.HookReportsGrpc;
+import dev.skein.proto.admin.v1.HooksGrpc;
 import dev.skein.proto.admin.v1.PlanningGrpc;
 import dev.skein.proto.admin.v1.RecoveryGrpc;
 import dev.skein.proto.admin.v1.TopologyGrpc;
@@ -56,6 +58,7 @@ public final class RpcPolicies {
     private static final Feature BACKUPS = new Feature(FeatureLevel.DELETION, "backup and restore");
     private static final Feature PLANNING = new Feature(FeatureLevel.ELASTIC, "planning");
     private static final Feature BALANCER = new Feature(FeatureLevel.ELASTIC, "the balancer");
+    private static final Feature HOOKS = new Feature(FeatureLevel.SAFE_DEFAULTS, "required hooks");
     private static final Feature TOPOLOGY = new Feature(FeatureLevel.ELASTIC, "changing the topology");
     private static final Feature GROUPS = new Feature(FeatureLevel.CONSUMER_GROUPS, "consumer groups");
     private static final Feature GROUP_RETRIES = new Feature(FeatureLevel.COMBINED, "retrying or skipping messages");
@@ -84,6 +87,8 @@ public final class RpcPolicies {
             row(AdminGrpc.getRevokeTokensMethod(), admin(PERMISSION_ADMIN).audited("token.revoke").onPeerPort()),
             row(AuditGrpc.getReadAuditMethod(), admin(PERMISSION_AUDIT)),
             row(PlanningGrpc.getPlanMethod(), admin(PERMISSION_ADMIN).needs(PLANNING)),
+            row(HooksGrpc.getListHooksMethod(), admin(PERMISSION_ADMIN)),
+            row(HooksGrpc.getRemoveHookMethod(), admin(PERMISSION_ADMIN).audited("hook.remove").needs(HOOKS)),
             row(BalancerGrpc.getGetBalancerMethod(), admin(PERMISSION_ADMIN)),
             row(BalancerGrpc.getConfigureBalancerMethod(),
                     admin(PERMISSION_ADMIN).audited("balancer.configure").needs(BALANCER)),
@@ -157,6 +162,7 @@ public final class RpcPolicies {
             row(GatewaysGrpc.getRelayMethod(), peer(GATEWAY)),
             row(NodeProgressGrpc.getGetProgressMethod(), peer(GATEWAY).servedBy(GATEWAY)),
             row(AuditCopiesGrpc.getSyncAuditMethod(), peer(GATEWAY)),
+            row(HookReportsGrpc.getReportHooksMethod(), peer(GATEWAY)),
             row(NodeSurveyGrpc.getSurveyMethod(), peer()),
             row(NodeErasureGrpc.getEraseOnNodeMethod(), peer()),
             row(BackupPeerGrpc.getExportMethod(), peer()),
