@@ -127,6 +127,31 @@ class RequiredAccessIT {
         }
     }
 
+    @Test
+    @SuppressWarnings("unchecked") // generated methods carry Protobuf messages
+    void aNewHookEndsTheGrpcSubscriptionsThatItHasNotApproved() throws IOException {
+        found(controlled, "us-a");
+        ManagedChannel channel = NettyChannelBuilder.forTarget(nodes.client("us-a"))
+                .usePlaintext()
+                .build();
+        MethodDescriptor<?, ?> subscribe = MessagingGrpc.getSubscribeMethod();
+        try (HookServer backend = new HookServer(asked -> "{'result':{}}");
+                AccessProbe stream = new AccessProbe.Rpc(channel, (MethodDescriptor<Message, Message>) subscribe, ANN)
+                        .send("channel: 'chat:room'")) {
+            stream.await("subscribed");
+
+            String edge = "  edge: {listen: '127.0.0.1:0', hooks: [{event: subscribe, endpoint: '%s'}]}\n"
+                    .formatted(backend.url());
+            running.put(
+                    "gateway",
+                    SkeinServer.start(TestNodes.gateway("gateway", "us", nodes.peer("us-a"), controlled + edge)));
+
+            stream.await("PERMISSION_DENIED");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     private void found(String options, String... founders) {
         nodes = new TestNodes(directory, NAMESPACES, founders).withUniqueNames();
         List<SkeinServer> servers = TestNodes.startAll(Stream.of(founders).map(id -> nodes.text(id) + options));

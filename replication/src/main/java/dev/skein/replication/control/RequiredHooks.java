@@ -9,8 +9,8 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChangeHooks;
 import dev.skein.proto.replication.v1.ControlState;
 import java.util.Comparator;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Applies changes to the hooks that the cluster requires. Repeating a command changes nothing. Stateless. */
@@ -29,7 +29,7 @@ final class RequiredHooks {
                     Reason.REASON_FEATURE_LEVEL_TOO_LOW,
                     Checks.text("feature level of the cluster", FeatureGate.level(next), "9 for required hooks"));
         }
-        SortedSet<RequiredHook> hooks =
+        NavigableSet<RequiredHook> hooks =
                 new TreeSet<>(Comparator.comparing(RequiredHook::getEvent).thenComparing(RequiredHook::getChannels));
         hooks.addAll(next.getHooksList());
         hooks.addAll(change.getAddedList());

@@ -19,6 +19,12 @@ public interface ChannelHooks {
     /** Whether a subscribe hook covers any channel of a pattern. */
     boolean coverAny(ChannelPattern channels);
 
+    /** Whether the cluster requires a subscribe hook for a channel that this node lacks. */
+    boolean lackSubscribeHook(String channel);
+
+    /** Grows after the hooks that the cluster requires have changed. */
+    long revision();
+
     /** Starts asking about one stream or call. */
     Client open(Caller caller, Loop loop);
 

@@ -214,14 +214,21 @@ public final class ChannelRights {
         return problem == null ? missingPermission(permission, written) : problem;
     }
 
-    /** Changes whenever the options of a namespace may have, so that open subscriptions are checked again. */
+    /** Changes with the options of namespaces and the required hooks, so that open subscriptions are checked again. */
     public long optionsRevision() {
-        return access.namespacesRevision();
+        return access.namespacesRevision()
+                + access.hooks().map(ChannelHooks::revision).orElse(0L);
     }
 
     /** Checks an open subscription against the present capabilities and options. Its stream checks the credential. */
     public @Nullable Error mayStaySubscribed(String written) {
-        return denialOfSubscriber(PERMISSION_SUBSCRIBE, written);
+        // A gateway gets a missing hook with a restart, which ends its subscriptions. A gRPC port may never get it.
+        boolean unapproved = gateway == null
+                && needsHook(PERMISSION_SUBSCRIBE, written)
+                && access.hooks().orElseThrow().lackSubscribeHook(written);
+        return unapproved
+                ? UserRules.denied(PERMISSION_SUBSCRIBE, written, "one whose subscribe hook this node has")
+                : denialOfSubscriber(PERMISSION_SUBSCRIBE, written);
     }
 
     /** The same for the joins and leaves of a channel. */

@@ -59,6 +59,17 @@ public final class ClientPortHooks implements ChannelHooks {
     }
 
     @Override
+    public boolean lackSubscribeHook(String channel) {
+        Hook hook = hooks.ofChannel(Event.SUBSCRIBE, channel);
+        return hook != null && hook.isMissing();
+    }
+
+    @Override
+    public long revision() {
+        return hooks.revision();
+    }
+
+    @Override
     public ChannelHooks.Client open(Caller caller, Loop loop) {
         return new Requests(caller, loop);
     }

@@ -113,7 +113,8 @@ public final class Hook {
                 new MetricRegistry());
     }
 
-    boolean isMissing() {
+    /** Whether it only stands in for a hook that this node lacks. */
+    public boolean isMissing() {
         return config.endpoint().equals(NO_ENDPOINT);
     }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class Hooks implements AutoCloseable {
     /** Required by the cluster, and not wholly covered by a configured hook. */
     private volatile List<Scope> missing = List.of();
 
+    private final AtomicLong revision = new AtomicLong();
     private List<RequiredHook> required = List.of();
 
     private final RecentApprovals approvals = new RecentApprovals();
@@ -114,10 +116,16 @@ public final class Hooks implements AutoCloseable {
                 .filter(wanted -> configured.stream()
                         .noneMatch(own -> own.event == wanted.event && own.channels.covers(wanted.channels)))
                 .toList();
+        revision.incrementAndGet();
         missing.forEach(scope -> log.warn(
                 "node.edge.hooks: no {} hook for {}, which the cluster requires; this node refuses users there",
                 scope.event.word(),
                 scope.channels));
+    }
+
+    /** Grows with each change of the required hooks. */
+    public long revision() {
+        return revision.get();
     }
 
     /** Keeps what hooks need of the HTTP request that opens a connection. */
