@@ -2,6 +2,7 @@ package dev.skein.replication.control;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
@@ -39,8 +40,9 @@ public final class AccessRules {
             // A restore or a late retry: the key stays revoked.
             return;
         }
+        boolean binds = FeatureGate.level(next) >= FeatureLevel.SAFE_DEFAULTS;
         for (StoredKey present : next.getKeysList()) {
-            if (present.equals(wanted)) {
+            if (present.equals(wanted) || (binds && isSameKey(present, wanted))) {
                 return;
             }
             if (present.getKey().getId().equals(wanted.getKey().getId())) {
@@ -55,6 +57,12 @@ public final class AccessRules {
                     Checks.text("keys", next.getKeysCount() + 1, "at most " + Limits.KEYS_MAX));
         }
         next.addKeys(wanted);
+    }
+
+    /** The present key may differ by its {@link KeyBindings}. */
+    private static boolean isSameKey(StoredKey present, StoredKey wanted) {
+        return present.getKey().getId().equals(wanted.getKey().getId())
+                && present.getHash().equals(wanted.getHash());
     }
 
     /** Returns whether the key was there. One that isn't is revoked already. */

@@ -79,6 +79,7 @@ public final class ControlMachine {
         try {
             ControlState.Builder next = state.toBuilder();
             change(next, index, command);
+            updateAccess(next, command);
             state = next.setVersion(index).build();
             return null;
         } catch (Refusal refusal) {
@@ -91,6 +92,17 @@ public final class ControlMachine {
     static @Nullable String unknownFields(ControlCommand command) {
         Set<Integer> numbers = command.getUnknownFields().asMap().keySet();
         return numbers.isEmpty() ? null : "fields " + numbers + " (expected: a command that this release knows)";
+    }
+
+    /** Keeps what access control derives from keys, namespaces and groups in step with them. */
+    private static void updateAccess(ControlState.Builder next, ControlCommand command) throws Refusal {
+        boolean widens = command.hasCreateNamespace() || command.hasRaiseFeatureLevel();
+        if (widens || command.hasCreateKey()) {
+            KeyBindings.bindAll(next);
+        }
+        if (widens || command.hasCreateGroup() || command.hasChangeGroup()) {
+            DeadLetterChannels.closeAll(next);
+        }
     }
 
     private void change(ControlState.Builder next, long index, ControlCommand command) throws Refusal {

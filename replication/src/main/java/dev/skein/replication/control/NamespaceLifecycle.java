@@ -58,6 +58,10 @@ public final class NamespaceLifecycle {
         created.setGeneration(next.getNamespaceDeletions())
                 .setRestoring(bytes > 0)
                 .setRestoreId(command.getRestoreId());
+        if (command.hasRestoredAccess()) {
+            ControlMachine.refuseIf(DeadLetterChannels.problem(command.getRestoredAccess()));
+            created.setAccess(command.getRestoredAccess());
+        }
     }
 
     static void finishRestore(ControlState.Builder next, FinishRestore command) throws ControlMachine.Refusal {

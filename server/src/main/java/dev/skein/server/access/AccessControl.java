@@ -8,6 +8,7 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.control.DeadLetterChannels;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
 import dev.skein.server.access.jwt.TokenTimes;
@@ -67,6 +68,7 @@ public final class AccessControl implements AutoCloseable {
     /** The namespaces that limit a user's connections. */
     private volatile List<NamespaceSpec> limitingConnections = List.of();
 
+    private volatile DeadLetterChannels deadLetters = DeadLetterChannels.NONE;
     private volatile AccessState state;
     private String lastProblem = "";
 
@@ -100,6 +102,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Takes over a newer control state. */
     public synchronized void update(ControlState control) {
+        deadLetters = DeadLetterChannels.of(control);
         state = state.with(control);
         Map<String, NamespaceSpec> before = namespaces;
         namespaces = control.getNamespacesList().stream()
@@ -250,6 +253,10 @@ public final class AccessControl implements AutoCloseable {
     /** The defaults for a namespace that does not exist. */
     NamespaceSpec namespace(String name) {
         return namespaces.getOrDefault(name, NamespaceSpec.getDefaultInstance());
+    }
+
+    DeadLetterChannels deadLetters() {
+        return deadLetters;
     }
 
     /** The lowest limit of connections in the namespaces that a user's credential reaches. */

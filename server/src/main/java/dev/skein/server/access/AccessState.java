@@ -3,6 +3,7 @@ package dev.skein.server.access;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.StoredKey;
+import dev.skein.replication.control.KeyBindings;
 import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
@@ -49,8 +50,7 @@ record AccessState(
     @Nullable
     RefusedCredential revoked(Grant grant) {
         if (grant.source() instanceof Grant.ApiKey key) {
-            Grant present = keys.get(key.stored().getKey().getId());
-            return present != null && present.source().equals(key) ? null : revoked(grant.holder(), "a valid one");
+            return present(key) != null ? null : revoked(grant.holder(), "a valid one");
         }
         if (grant.source() instanceof Grant.ConfiguredKey key) {
             return configured.sources().contains(key) ? null : revoked(grant.holder(), "the key that replaced it");
@@ -60,6 +60,21 @@ record AccessState(
             return revoked ? revoked(grant.holder(), "a new connection") : null;
         }
         return grant.source() instanceof Grant.Token token && isRevoked(token) ? revoked(token) : null;
+    }
+
+    /** The grant with the capabilities that its API key has now. Any other is returned as it is. */
+    Grant current(Grant grant) {
+        Grant present = grant.source() instanceof Grant.ApiKey key ? present(key) : null;
+        return present == null || present.source().equals(grant.source()) ? grant : present.endingAt(grant.expiresMs());
+    }
+
+    private @Nullable Grant present(Grant.ApiKey key) {
+        Grant present = keys.get(key.stored().getKey().getId());
+        return present != null
+                        && present.source() instanceof Grant.ApiKey(StoredKey stored)
+                        && stored.getHash().equals(key.stored().getHash())
+                ? present
+                : null;
     }
 
     /** Whether a token was taken back, by itself or with its key. A token without {@code iat} counts as old. */
@@ -80,7 +95,10 @@ record AccessState(
     /** A grant that is still the same stays the same object. */
     private Map<String, Grant> grants(ControlState control) {
         Map<String, Grant> grants = new HashMap<>();
-        for (StoredKey stored : control.getKeysList()) {
+        KeyBindings bindings = KeyBindings.of(control);
+        for (StoredKey each : control.getKeysList()) {
+            StoredKey stored =
+                    each.toBuilder().setKey(bindings.inForce(each.getKey())).build();
             String id = stored.getKey().getId();
             Grant present = keys.get(id);
             boolean same = present != null

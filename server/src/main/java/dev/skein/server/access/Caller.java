@@ -206,6 +206,11 @@ public final class Caller implements UserStreams.Stream {
         if (now == seen && grant.expiresMs() > time.wallMillis()) {
             return null;
         }
+        Grant current = now.current(grant);
+        if (!current.equals(grant)) {
+            grant = current;
+            rights.forget();
+        }
         RefusedCredential problem = access.problem(grant, now);
         seen = problem == null ? now : seen;
         return problem == null ? null : problem.error();

@@ -277,6 +277,11 @@ public final class ChannelRights {
 
     /** The channels of a pattern that a user may subscribe to, by the namespace's present options. */
     public Predicate<String> visibleIn(ChannelPattern pattern) {
+        return allowedByOptionsIn(pattern)
+                .and(channel -> access.deadLetters().denial(ChannelName.parse(channel)) == null);
+    }
+
+    private Predicate<String> allowedByOptionsIn(ChannelPattern pattern) {
         String user = caller.user();
         return channel -> {
             EdgeOptions options = access.namespace(pattern.namespace()).getEdge();
@@ -354,6 +359,10 @@ public final class ChannelRights {
             channel = lookUp(written);
         } catch (IllegalArgumentException invalid) {
             return Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()));
+        }
+        Error closed = access.deadLetters().denial(channel.name());
+        if (closed != null && participant() != null) {
+            return closed;
         }
         boolean granted = (channel.permissions() & Capabilities.bit(permission)) != 0
                 || (gateway != null

@@ -42,6 +42,11 @@ public final class KeyMint {
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
+        Checks.check(
+                wanted.getCapabilitiesList().stream().allMatch(each -> each.getNamespaceOrigin() == 0),
+                "namespace_origin",
+                "set",
+                "none; the cluster sets it");
         long now = time.wallMillis();
         Checks.check(
                 wanted.getExpiresMs() == 0 || wanted.getExpiresMs() > now,

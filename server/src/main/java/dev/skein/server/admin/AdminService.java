@@ -46,6 +46,7 @@ import dev.skein.replication.ListedChannel;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.control.KeyBindings;
 import dev.skein.replication.control.RevocationRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.replication.control.revocation.Revocations;
@@ -265,7 +266,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                     .addAllRevocations(listing.ofTokens())
                     .setNextPage(listing.next());
             if (request.getPage() == 0) {
-                state.getKeysList().forEach(stored -> response.addKeys(stored.getKey()));
+                KeyBindings bindings = KeyBindings.of(state);
+                state.getKeysList().forEach(stored -> response.addKeys(bindings.inForce(stored.getKey())));
             }
             return response.build();
         });

@@ -37,6 +37,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -173,6 +174,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                     String type = codec.isText() ? Answers.JSON : OCTETS;
                     byte[] first = body(request);
                     open(
+                            context,
                             StreamTransport.plain(EndlessResponse.begin(context, request, type), codec),
                             "http_stream",
                             request,
@@ -189,7 +191,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                 if (admitted(context, request, HttpMethod.POST)) {
                     byte[] first = connectRequest(request, target);
                     EndlessResponse response = EndlessResponse.begin(context, request, Answers.JSON);
-                    open(StreamTransport.plain(response, Codecs.PUSHES), "uni_http_stream", request, first);
+                    open(context, StreamTransport.plain(response, Codecs.PUSHES), "uni_http_stream", request, first);
                 }
             }
             case "/connection/uni_sse" -> {
@@ -197,7 +199,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                 if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
                     byte[] first = connectRequest(request, target);
                     EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
-                    open(StreamTransport.events(response, Codecs.PUSHES), "uni_sse", request, first);
+                    open(context, StreamTransport.events(response, Codecs.PUSHES), "uni_sse", request, first);
                 }
             }
             case "/emulation" -> {
@@ -207,7 +209,10 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             case "/connection/http_poll" -> {
                 if (admitted(context, request, HttpMethod.POST)) {
-                    ClientRequest opening = sessions.parts().hooks().request("http_poll", request.headers());
+                    ClientRequest opening = sessions.parts()
+                            .hooks()
+                            .request("http_poll", request.headers())
+                            .from(context.channel().remoteAddress());
                     answerPoll(context, request, PollTransport.open(sessions, opening, body(request)));
                 }
             }
@@ -318,14 +323,25 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     private void events(ChannelHandlerContext context, FullHttpRequest request, Optional<byte[]> first) {
         if (first.isPresent()) {
             EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
-            open(StreamTransport.events(response, Codecs.JSON), "sse", request, first.get());
+            open(context, StreamTransport.events(response, Codecs.JSON), "sse", request, first.get());
         } else {
             Answers.badRequest(context, request, CONNECT + ": missing (expected: a frame of commands)");
         }
     }
 
-    private void open(StreamTransport transport, String name, FullHttpRequest request, byte[] first) {
-        sessions.open(transport, sessions.parts().hooks().request(name, request.headers()))
+    private void open(
+            ChannelHandlerContext context,
+            StreamTransport transport,
+            String name,
+            FullHttpRequest request,
+            byte[] first) {
+        SocketAddress client = context.channel().remoteAddress();
+        sessions.open(
+                        transport,
+                        sessions.parts()
+                                .hooks()
+                                .request(name, request.headers())
+                                .from(client))
                 .ifPresentOrElse(
                         session -> {
                             transport.attach(session);

@@ -100,6 +100,7 @@ final class BackupRun {
                 var record = NamespaceRecord.newBuilder()
                         .setSpec(namespace.getSpec())
                         .setEpoch(namespace.getEpoch())
+                        .setAccess(namespace.getAccess())
                         .setCreatedMs(namespace.getCreatedMs());
                 cluster.getGroupsList().stream()
                         .filter(group -> group.getNamespace().equals(name(namespace)))

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.proto.admin.v1.NamespaceAccess;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.util.List;
@@ -18,6 +19,14 @@ record NamespaceVersion(Manifest manifest, NamespaceRecord record, List<ShardFil
 
     boolean isOfSameNamespace(NamespaceVersion other) {
         return record.getEpoch() == other.record.getEpoch();
+    }
+
+    /** A cluster that reaches feature level 9 takes a namespace's epoch as its origin. */
+    NamespaceAccess access() {
+        NamespaceAccess access = record.getAccess();
+        return access.getOrigin() == 0
+                ? access.toBuilder().setOrigin(record.getEpoch()).build()
+                : access;
     }
 
     List<String> groupNames() {

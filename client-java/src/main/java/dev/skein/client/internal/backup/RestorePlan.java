@@ -9,6 +9,7 @@ import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.NamespaceAccess;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  */
 record RestorePlan(
         NamespaceSpec spec,
+        NamespaceAccess access,
         List<ConsumerGroup> groups,
         List<Shard> shards,
         long expiredMillis,
@@ -244,7 +246,7 @@ record RestorePlan(
                 .findFirst()
                 .filter(version::isOfSameNamespace)
                 .ifPresent(then -> RestoredGroups.noteLeftOut(then.record().getGroupsList(), groups, notes::add));
-        return new RestorePlan(spec, groups, shards, version.timeMillis(), lastIncrement, notes);
+        return new RestorePlan(spec, version.access(), groups, shards, version.timeMillis(), lastIncrement, notes);
     }
 
     private static SkeinException notFound(String text) {

@@ -129,6 +129,7 @@ final class RestoreRun {
         }
         return BeginRestoreRequest.newBuilder()
                 .setSpec(spec)
+                .setAccess(plan.access())
                 .setRestoreId(point.restoreId(plan))
                 .setAdaptHomeRegion(options.homeRegion().isEmpty())
                 .setAdaptSurvivalGoal(goal == SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED)

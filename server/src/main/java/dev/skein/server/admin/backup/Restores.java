@@ -99,6 +99,9 @@ final class Restores {
     /** If the nodes cannot meet the settings, tries the default number of voters, and then the goal ZONE. */
     private CompletableFuture<Void> create(NamespaceSpec spec, BeginRestoreRequest request) {
         var command = ControlCommand.newBuilder().setCreateNamespace(spec).setRestoreId(request.getRestoreId());
+        if (FeatureGate.level(replication.control()) >= FeatureLevel.SAFE_DEFAULTS) {
+            command.setRestoredAccess(request.getAccess());
+        }
         return control.propose(command).exceptionallyCompose(failure -> {
             NamespaceSpec modest = spec.getVoters() != 0
                     ? spec.toBuilder().clearVoters().build()

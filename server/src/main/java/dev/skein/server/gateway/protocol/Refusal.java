@@ -106,6 +106,7 @@ public enum Refusal {
             // The catalogue advises no retry, but the client is not at fault, and an SDK would give up for good.
             case REASON_UNSPECIFIED,
                     REASON_NAMESPACE_RESTORING,
+                    REASON_REVOCATION_PENDING,
                     REASON_PROTOCOL_VIOLATION,
                     REASON_CLUSTER_MISMATCH,
                     REASON_DUPLICATE_NODE,

@@ -105,6 +105,7 @@ public final class Subscription {
     /** Messages up to this serial may have been removed before the start, so the ring must not supply them. */
     private long storeThrough;
 
+    private final boolean ofUser;
     private boolean reading;
     private int fruitless;
 
@@ -130,7 +131,8 @@ public final class Subscription {
         String user = outlet.participant();
         Requester client = new Requester(share, lifetime, user);
         Admissions admissions = parts.reads.admissions();
-        this.gate = user != null && admissions.apply(shard, client)
+        this.ofUser = user != null;
+        this.gate = user != null && admissions.apply(shard, channel.full(), client)
                 ? new RoomGate(admissions, tail.located(), client, tail.passes().open(user))
                 : null;
     }
@@ -196,6 +198,11 @@ public final class Subscription {
     boolean pump(Pump pump) {
         if (phase == Phase.LIVE && tail.isDeleted()) {
             end(ShardMap.deleted(channel.namespace()));
+        }
+        // A group may have named the channel for its dead letters since the subscription began.
+        Error closed = phase == Phase.LIVE && ofUser ? parts.reads.admissions().closed(channel) : null;
+        if (closed != null) {
+            end(closed);
         }
         if (phase == Phase.LIVE && gate != null && next > gate.pass().endsAt()) {
             end(RoomRefusals.notParticipant(channel.full()));

@@ -1,9 +1,11 @@
 package dev.skein.server.messaging.source;
 
 import com.google.common.collect.Lists;
+import dev.skein.core.ChannelName;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.Position;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.AdmissionQuery;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
@@ -14,6 +16,7 @@ import dev.skein.server.peer.locate.ShardMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks rooms whether a user takes part. Nothing is cached: a user is sent a serial only after a replica that has applied
@@ -46,11 +49,17 @@ public final class Admissions {
                                 first -> new Admission(read.getEpoch(), first, read.getLastSerial()))));
     }
 
-    /** Whether a client needs an admission in a shard. A namespace that was just deleted may have had participants. */
-    public boolean apply(ShardId shard, Requester client) {
+    /** Whether a client needs an admission. A namespace that was just deleted may have had participants. */
+    public boolean apply(ShardId shard, String channel, Requester client) {
         return client.participant() != null
-                && (shards.rooms(shard.namespace()).getParticipants()
+                && (closed(ChannelName.parse(channel)) != null
+                        || shards.rooms(shard.namespace()).getParticipants()
                         || shards.namespace(shard.namespace()).isEmpty());
+    }
+
+    /** Why no user is admitted to a channel, or null. */
+    public @Nullable Error closed(ChannelName channel) {
+        return shards.deadLetters().denial(channel);
     }
 
     /**
@@ -60,6 +69,10 @@ public final class Admissions {
      * @param includes {@link Long#MAX_VALUE}: everything that has been acknowledged
      */
     public CompletableFuture<Admission> admit(ShardId shard, String channel, Requester client, long includes) {
+        Error closed = closed(ChannelName.parse(channel));
+        if (closed != null) {
+            return CompletableFuture.failedFuture(new ReplicationException(closed));
+        }
         String user = client.participant();
         if (user == null || user.isEmpty()) {
             return CompletableFuture.failedFuture(new ReplicationException(RoomRefusals.notParticipant(channel)));

@@ -82,7 +82,7 @@ public final class ChannelReads {
     public CompletableFuture<ChannelExtent> head(ShardId shard, String channel, boolean linearizable) {
         Head head = new Head(shard, channel, linearizable);
         Requester client = peers.requester();
-        return admissions.apply(shard, client)
+        return admissions.apply(shard, channel, client)
                 ? admissions.guard(
                         shard,
                         channel,
@@ -94,7 +94,7 @@ public final class ChannelReads {
 
     /** A page. */
     public CompletableFuture<ChannelPage> page(ShardId shard, ChannelQuery query, boolean linearizable) {
-        if (!admissions.apply(shard, peers.requester())) {
+        if (!admissions.apply(shard, query.channel(), peers.requester())) {
             return read(new Page(shard, query, linearizable));
         }
         return admissions.guard(
@@ -145,7 +145,7 @@ public final class ChannelReads {
 
     private <T> CompletableFuture<T> ofPresence(
             ShardId shard, String channel, Function<ChannelSource, CompletableFuture<T>> read) {
-        return admissions.apply(shard, peers.requester())
+        return admissions.apply(shard, channel, peers.requester())
                 ? admissions
                         .admit(shard, channel, peers.requester(), Long.MAX_VALUE)
                         .thenCompose(admitted -> start(shard, read))

@@ -142,7 +142,7 @@ public final class FoldedReads {
     }
 
     private CompletableFuture<FoldedHistoryResponse> admitted(ShardId shard, ReadFoldedRequest request) {
-        return admissions.apply(shard, peers.requester())
+        return admissions.apply(shard, request.getPage().getChannel(), peers.requester())
                 ? admissions.guard(
                         shard,
                         request.getPage().getChannel(),
@@ -220,9 +220,11 @@ public final class FoldedReads {
 
     private @Nullable Error problem(String written) {
         try {
-            ShardId shard = locate(written).shard();
+            ShardMap.Located located = locate(written);
             boolean isGuest = "".equals(peers.requester().participant());
-            return isGuest && admissions.apply(shard, peers.requester()) ? RoomRefusals.notParticipant(written) : null;
+            return isGuest && admissions.apply(located.shard(), located.name().full(), peers.requester())
+                    ? RoomRefusals.notParticipant(written)
+                    : null;
         } catch (ReplicationException refused) {
             return refused.error();
         }

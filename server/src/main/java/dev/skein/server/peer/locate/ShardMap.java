@@ -18,6 +18,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.control.DeadLetterChannels;
 import dev.skein.server.peer.locate.NamespaceFacts.Placement;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.Errors;
@@ -39,6 +40,7 @@ public final class ShardMap {
 
     private volatile Snapshot now = new Snapshot(false, FeatureLevel.INITIAL, Map.of(), Map.of(), Map.of(), Map.of());
 
+    private volatile DeadLetterChannels deadLetters = DeadLetterChannels.NONE;
     private final AtomicLong layoutRevision = new AtomicLong();
 
     /** The last state. Guarded by the monitor. */
@@ -50,6 +52,7 @@ public final class ShardMap {
                 || state.getFeatureLevel() != layout.getFeatureLevel()
                 || !state.getNamespacesList().equals(layout.getNamespacesList())
                 || !state.getNodesList().equals(layout.getNodesList())) {
+            deadLetters = DeadLetterChannels.of(state);
             rebuild(state);
             layoutRevision.incrementAndGet();
         }
@@ -59,6 +62,10 @@ public final class ShardMap {
     /** Changes whenever a look-up may have another result. */
     public long layoutRevision() {
         return layoutRevision.get();
+    }
+
+    public DeadLetterChannels deadLetters() {
+        return deadLetters;
     }
 
     private void rebuild(ControlState state) {
