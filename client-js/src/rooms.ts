@@ -56,7 +56,7 @@ export class Rooms<R extends Position = Position> {
   }
 
   async participants(channel: string, options: ParticipantOptions = {}): Promise<ParticipantPage> {
-    return toParticipantPage(await this.calls.read('participants', { ...options, channel }));
+    return toParticipantPage(await this.calls.read('participants', { ...options, channel, user: this.calls.user }));
   }
 
   /** Who has added a reaction to a message. It works in any namespace with changes. */
@@ -66,7 +66,7 @@ export class Rooms<R extends Position = Position> {
     reaction: string,
     options: PageOptions<number> = {},
   ): Promise<ReactionPage> {
-    const request = { ...options, channel, target, reaction };
+    const request = { ...options, channel, target, reaction, user: this.calls.user };
     const { users = [], next } = await this.calls.read<Partial<ReactionPage>>('reactions', request);
     return { users, next };
   }

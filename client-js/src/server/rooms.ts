@@ -15,7 +15,7 @@ export class ApiRooms extends Rooms {
     super({ user, read, change: (channel, change) => api.change(channel, change, { user }) });
   }
 
-  /** Makes a user the author of changes, and reads their view and list. The backend keeps its own rights. */
+  /** The same calls as a user, with their role in each room. `describe` gives an outsider only the channel. */
   forUser(user: string): ApiRooms {
     return new ApiRooms(this.api, this.read, user);
   }

@@ -10,12 +10,12 @@ const { rooms } = new SkeinApi({ gateways, apiKey });
 
 export function joinCommonRooms(user) {
   return Promise.all(ROOMS.map(channelOf).map(async (channel) => {
-    await rooms.forUser(OWNER).change(channel, { action: 'create', open: true }).catch(unlessConflict);
-    await rooms.forUser(user).change(channel, { action: 'join' }).catch(unlessConflict);
+    await rooms.forUser(OWNER).change(channel, { action: 'create', open: true }).catch(unlessRefused);
+    await rooms.forUser(user).change(channel, { action: 'join' }).catch(unlessRefused);
   }));
 }
 
 /** The room has changed since it was created, or the user is banned from it. */
-function unlessConflict(error) {
-  if (error.code !== ErrorCode.roomConflict) throw error;
+function unlessRefused(error) {
+  if (![ErrorCode.roomConflict, ErrorCode.notParticipant].includes(error.code)) throw error;
 }

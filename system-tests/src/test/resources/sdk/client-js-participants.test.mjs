@@ -125,6 +125,12 @@ test('clients and backends read the same rooms, participants and reactions', asy
   await ann.rooms.change(channel, { action: 'ban', user: 'dan' });
   const direct = await Promise.all([ann.rooms.openDirect('teams', 'bob'), bob.rooms.openDirect('teams', 'ann')]);
 
+  const zed = api.rooms.forUser('zed');
+  await assert.rejects(zed.change(channel, { action: 'remove', user: 'bob' }), { code: 197 });
+  await assert.rejects(zed.participants(channel), { code: 197 });
+  await assert.rejects(zed.reactions(channel, target, 'x'), { code: 197 });
+  assert.equal((await zed.describe(channel)).own, undefined);
+
   for (const rooms of [ann.rooms, api.rooms.forUser('ann')]) {
     const { participants, own, open } = await rooms.describe(channel);
     assert.deepEqual([participants, own.role, open], [3, 'owner', false]);

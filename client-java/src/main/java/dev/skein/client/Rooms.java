@@ -4,13 +4,13 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The rooms of namespaces with participants. With a user's token, every call is that user's. A service may do
- * everything, and names a user with {@link #forUser}. Thread-safe. Failures are {@code SkeinException}s.
+ * everything, or act as a user with {@link #forUser}. Thread-safe. Failures are {@code SkeinException}s.
  */
 public interface Rooms {
 
     /**
-     * The same calls in a user's name: they are the author of changes, and lists and descriptions are theirs. A service
-     * keeps its own rights, whatever the user's role.
+     * The same calls as a user: they are the author of changes, and each call needs their role in the room. The
+     * description of a room that is closed to them has only its channel.
      */
     Rooms forUser(String user);
 

@@ -25,7 +25,7 @@ final class RoomTarget {
     @Option(
             names = "--as",
             paramLabel = "USER",
-            description = "Act in this user's name, with a service's rights. Default: the user of the token, if any.")
+            description = "Act as this user, with their role in the room. Default: the user of the token, if any.")
     private @Nullable String user;
 
     Room describe(ClusterOptions cluster) {

@@ -78,11 +78,19 @@ public final class RoomCalls implements BindableService {
     }
 
     private void participants(ListParticipantsRequest request, StreamObserver<ListParticipantsResponse> out) {
-        read(request.getChannel(), "", out, ofCall -> ofCall.participants(request, Limits.HISTORY_PAGE_MAX));
+        read(
+                request.getChannel(),
+                request.getUser(),
+                out,
+                ofCall -> ofCall.participants(request, Limits.HISTORY_PAGE_MAX));
     }
 
     private void reactions(ListReactionsRequest request, StreamObserver<ListReactionsResponse> out) {
-        read(request.getChannel(), "", out, ofCall -> ofCall.reactions(request, Limits.HISTORY_PAGE_MAX));
+        read(
+                request.getChannel(),
+                request.getUser(),
+                out,
+                ofCall -> ofCall.reactions(request, Limits.HISTORY_PAGE_MAX));
     }
 
     private void list(ListRoomsRequest request, StreamObserver<ListRoomsResponse> out) {

@@ -53,7 +53,9 @@ record RoomSteps(Nodes nodes, Model model, MessageSteps messages) {
     /** Empty if the room has refused the item, as it must. */
     Optional<Receipt> write(Site via, String channel, Item item, boolean byUser) {
         String name = channel.substring(channel.indexOf(':') + 1);
-        Set<Reason> refusals = new RoomRules(model.channel(channel), name, item, byUser).refusals();
+        boolean needsRole =
+                byUser || (item.roomChange().isPresent() && !item.user().isEmpty());
+        Set<Reason> refusals = new RoomRules(model.channel(channel), name, item, needsRole).refusals();
         Node node = nodes.near(via);
         Result result = retry(() -> send(byUser ? nodes.users().at(node, item.user()) : node.client(), channel, item));
         expect(

@@ -42,8 +42,10 @@ class SmallClusterIT {
         nodes.add(config.start(1, "b"));
         nodes.add(config.start(2, "c"));
         eventually(() -> skein(0, "status --check"));
+        skein(0, "safe-to-stop n0 --wait 1m");
         nodes.remove(0).closeAtOnce();
         eventually(() -> assertTrue(skein(0, "history room").contains("first")));
+        eventually(() -> skein(0, "namespaces update default --retention-age 30d"));
     }
 
     @Test

@@ -46,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -116,6 +117,35 @@ class RoomsIT {
         assertEquals(await(fromAnn), await(fromBob));
         assertEquals(
                 Optional.of("ann"), await(as("bob").describe(await(fromAnn))).directWith());
+    }
+
+    @Test
+    void aCallForAUserHasOnlyThatUsersRights() {
+        createNamespace("closed");
+        String room = "closed:a";
+        create(room, "ann", "bob");
+        long serial = say("ann", room, "hello").serial();
+
+        assertRefused(Reason.NOT_PARTICIPANT, as("zed").change(room, RoomChange.remove("bob")));
+        assertRefused(Reason.NOT_PARTICIPANT, as("zed").change(room, RoomChange.join()));
+        assertRefused(Reason.NOT_PARTICIPANT, as("zed").participants(ParticipantQuery.of(room)));
+        assertRefused(Reason.NOT_PARTICIPANT, as("zed").reactions(ReactionQuery.of(room, serial, "+1")));
+        assertRefused(Reason.PERMISSION_DENIED, as("bob").change(room, RoomChange.ban("ann")));
+        assertRefused(Reason.PERMISSION_DENIED, as("bob").participants(ParticipantQuery.bannedFrom(room)));
+        Room hidden = await(as("zed").describe(room));
+        assertEquals(List.of(0, Optional.empty()), List.of((int) hidden.participants(), hidden.own()));
+
+        assertEquals(
+                2,
+                await(as("bob").participants(ParticipantQuery.of(room)))
+                        .participants()
+                        .size());
+        assertFalse(await(client.rooms().change(room, RoomChange.remove("bob"))).duplicate());
+    }
+
+    private static void assertRefused(Reason reason, CompletableFuture<?> call) {
+        assertEquals(
+                reason, assertThrows(SkeinException.class, () -> await(call)).reason());
     }
 
     @Test

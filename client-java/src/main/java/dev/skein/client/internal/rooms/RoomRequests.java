@@ -91,6 +91,7 @@ public record RoomRequests(
                 .setLimit(query.limit())
                 .setSeen(query.seen())
                 .setBanned(query.banned())
+                .setUser(user)
                 .build();
         return this.<ListParticipantsResponse>read((stub, answer) -> stub.listParticipants(request, answer))
                 .thenApply(page -> new ParticipantPage(
@@ -107,6 +108,7 @@ public record RoomRequests(
                 .setChannel(query.channel())
                 .setTarget(query.target())
                 .setReaction(query.reaction())
+                .setUser(user)
                 .setAfter(query.after())
                 .setLimit(query.limit())
                 .build();

@@ -154,13 +154,15 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> participants(Caller caller, ApiParticipantsRequest request) {
-        return read(caller.mayRead(request.getChannel()), () -> rooms(caller).participants(request));
+        return read(
+                new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
+                () -> rooms(caller).participants(request));
     }
 
     CompletableFuture<ApiAnswer> reactions(Caller caller, ApiReactionsRequest request) {
         return readHistory(
                 request.getChannel(),
-                caller.mayRead(request.getChannel()),
+                new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
                 () -> rooms(caller).reactions(request));
     }
 

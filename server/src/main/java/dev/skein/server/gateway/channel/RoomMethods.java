@@ -53,6 +53,7 @@ public record RoomMethods(EdgeParts parts, Requester requester) {
                 .setLimit(request.getLimit())
                 .setSeen(request.getSeen())
                 .setBanned(request.getBanned())
+                .setUser(request.getUser())
                 .build();
         return reads().participants(page, EdgeLimits.HISTORY_MAX).thenApply(ApiRooms::participants);
     }
@@ -62,6 +63,7 @@ public record RoomMethods(EdgeParts parts, Requester requester) {
                 .setChannel(PrivateChannels.normalize(request.getChannel()))
                 .setTarget(request.getTarget())
                 .setReaction(request.getReaction())
+                .setUser(request.getUser())
                 .setAfter(request.getAfter())
                 .setLimit(request.getLimit())
                 .build();

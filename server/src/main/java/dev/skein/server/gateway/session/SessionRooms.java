@@ -55,16 +55,20 @@ final class SessionRooms {
     }
 
     void describe(int commandId, ApiRoomRequest request) {
-        String user = user(request.getUser());
+        String user = request.getDirectWith().isEmpty() ? reader(request.getUser()) : user(request.getUser());
         read(commandId, RoomMethods.channelOf(request, user), methods -> methods.describe(request, user));
     }
 
     void participants(int commandId, ApiParticipantsRequest request) {
-        read(commandId, request.getChannel(), methods -> methods.participants(request));
+        ApiParticipantsRequest own =
+                request.toBuilder().setUser(reader(request.getUser())).build();
+        read(commandId, request.getChannel(), methods -> methods.participants(own));
     }
 
     void reactions(int commandId, ApiReactionsRequest request) {
-        read(commandId, request.getChannel(), methods -> methods.reactions(request));
+        ApiReactionsRequest own =
+                request.toBuilder().setUser(reader(request.getUser())).build();
+        read(commandId, request.getChannel(), methods -> methods.reactions(own));
     }
 
     void list(int commandId, ApiRoomsRequest request) {
@@ -136,6 +140,12 @@ final class SessionRooms {
 
     private RoomMethods methods() {
         return new RoomMethods(parts, session.credential().requester());
+    }
+
+    /** Whose rights a read of a room has. Empty for a service, which reads every room. */
+    private String reader(String named) {
+        String user = user(named);
+        return session.credential().requester().participant() == null ? "" : user;
     }
 
     private String user(String named) {

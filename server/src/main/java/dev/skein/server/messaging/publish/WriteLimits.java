@@ -10,12 +10,14 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.RateBucket;
 import dev.skein.server.access.Writer;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.Tickers;
+import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -92,8 +94,10 @@ public final class WriteLimits {
         String namespace = checked.shard().namespace();
         boolean byParticipant = writer.share() != Caller.SERVICE_SHARE
                 && shards.rooms(namespace).getParticipants();
+        boolean needsRole = byParticipant
+                || (shards.rooms(namespace).getParticipants() && isRoomChangeWithAuthor(checked.section()));
         CheckedPublish publish =
-                byParticipant ? checked.with(PublishSection.newBuilder().setByUser(true)) : checked;
+                needsRole ? checked.with(PublishSection.newBuilder().setByUser(true)) : checked;
         RoomOptions rooms = writer.isUser() ? shards.rooms(namespace) : RoomOptions.getDefaultInstance();
         int perSecond = rooms.getUserWritesPerSecond();
         long pauseMillis = pauseMillis(publish, rooms, writer);
@@ -126,6 +130,12 @@ public final class WriteLimits {
                         ? marked
                         : marked.with(PublishSection.newBuilder().setPauseMs(pauseMillis)),
                 null);
+    }
+
+    /** A service that names the author of a room change acts with that user's role. */
+    private static boolean isRoomChangeWithAuthor(SectionView section) {
+        return RoomTable.isRoomChange(section)
+                && !Authors.user(MessageFields.decode(section.message(0))).isEmpty();
     }
 
     /** Counts a refusal for slow mode or by a room, which has cost an entry in the log. */

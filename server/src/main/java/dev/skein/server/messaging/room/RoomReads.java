@@ -65,11 +65,12 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
             ShardMap.Located room = locate(channelOf(request));
             CompletableFuture<DescribeRoomResponse> described = read(
                             room,
-                            query(room)
-                                    .setUser(request.getUser())
+                            query(room, request.getUser())
                                     .setDescribe(room.name().full()))
                     .thenApply(ReadRoomsResponse::getDescribed);
-            return direct ? described.exceptionally(failure -> notYetOpen(room, failure)) : described;
+            // A service asks this to learn whether a user takes part, so an outsider is no error.
+            boolean forUser = client.participant() == null && !request.getUser().isEmpty();
+            return direct || forUser ? described.exceptionally(failure -> onlyChannel(room, failure)) : described;
         });
     }
 
@@ -79,7 +80,7 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
             Checks.check(request.getSeen() >= 0, "seen", request.getSeen(), "a serial");
             return read(
                             room,
-                            query(room)
+                            query(room, request.getUser())
                                     .setParticipants(request.toBuilder()
                                             .setChannel(room.name().full())
                                             .setLimit(limit(request.getLimit(), PAGE_DEFAULT, limitMax))))
@@ -114,7 +115,7 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
                     Change.newBuilder().setReaction(request.getReaction()).build(), shards.rooms(facts.name()));
             return read(
                             room,
-                            query(room)
+                            query(room, request.getUser())
                                     .setReactions(request.toBuilder()
                                             .setChannel(room.name().full())
                                             .setReaction(spelled.getReaction())
@@ -187,8 +188,9 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
         return room;
     }
 
-    private ReadRoomsRequest.Builder query(ShardMap.Located room) {
-        String participant = client.participant();
+    /** A read has the rights of the caller, or of the user whom a service names. */
+    private ReadRoomsRequest.Builder query(ShardMap.Located room, String named) {
+        String participant = client.participant() != null || named.isEmpty() ? client.participant() : named;
         ReadRoomsRequest.Builder query = ReadRoomsRequest.newBuilder().setConfirm(true);
         return participant != null && shards.rooms(room.name().namespace()).getParticipants()
                 ? query.setByUser(true).setUser(participant)
@@ -199,7 +201,7 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
         return source.read(room.shard(), query, client);
     }
 
-    private static DescribeRoomResponse notYetOpen(ShardMap.Located room, Throwable failure) {
+    private static DescribeRoomResponse onlyChannel(ShardMap.Located room, Throwable failure) {
         var error = PeerErrors.ofRead(failure);
         if (error.getReason() != Reason.REASON_NOT_PARTICIPANT && error.getReason() != Reason.REASON_ROOM_CONFLICT) {
             throw new ReplicationException(error);

@@ -22,7 +22,7 @@ import java.util.Set;
  * they are one.
  *
  * @param name of the channel, without its namespace
- * @param byUser whether the item comes with its author's token; otherwise a service sends it in their name
+ * @param byUser whether its author's role counts: it comes with their token, or it is a room change
  */
 public record RoomRules(ChannelModel channel, String name, Item item, boolean byUser) {
 
