@@ -37,6 +37,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ class RevocationIT {
 
     private static final Tokens ISSUER = new Tokens();
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final String EDGE = "  edge: {listen: '127.0.0.1:0'}\n";
     private static final long HOUR = 3_600_000;
     private static final int BATCH = 4_096;
     private static final int IMPORTED = 10 * BATCH;
@@ -126,7 +128,7 @@ class RevocationIT {
         SkeinServer us = servers.get(0);
         var admin = AdminGrpc.newBlockingStub(as(us, "apikey " + ROOT));
         awaitFeatureLevel(admin);
-        servers.add(SkeinServer.start(TestNodes.gateway("gw", "us", us.peerAddress(), access("")), wrong));
+        servers.add(SkeinServer.start(TestNodes.gateway("gw", "us", us.peerAddress(), access("") + EDGE), wrong));
         eventually(() -> assertEquals(
                 List.of(2, 2, 2, 3),
                 servers.stream().map(RevocationIT::clockPeers).toList()));
@@ -156,6 +158,12 @@ class RevocationIT {
             assertEquals("ap-a,silent", pendingAt(() -> revokeKey(admin, key)));
         } finally {
             silentGateway.shutdownNow();
+        }
+        int port = URI.create("http://" + servers.getLast().edgeAddress().orElseThrow())
+                .getPort();
+        List<String> headers = List.of("Host: localhost", "X-API-Key: " + ROOT);
+        try (AccessProbe call = new AccessProbe.Http(port, "/api/revoke_tokens", headers, "{'id':'logout'}")) {
+            call.await("\"error\".*have not confirmed the revocation: ap-a ");
         }
         servers.add(SkeinServer.start(nodes.config("ap")));
         eventually(() -> assertTrue(revokeKey(admin, key)));

@@ -253,8 +253,15 @@ class GatewayNodesIT {
     @Test
     void theGatewaysCertificateOpensNoRpcOfStorageOrAdministration() throws Exception {
         Caller caller = new Caller(storage.peerAddress(), Credential.of("gateway", AUTHORITY.server(GATEWAYS)));
-        Set<String> forGateways =
-                Set.of("NodeService", "Gateways", "Gossip", "Discovery", "AuditCopies", "Leases", "HookReports");
+        Set<String> forGateways = Set.of(
+                "NodeService",
+                "Gateways",
+                "Gossip",
+                "Discovery",
+                "AuditCopies",
+                "Leases",
+                "HookReports",
+                "NodeProgress");
         Map<String, Outcome> reached = new TreeMap<>();
         for (MethodDescriptor<?, ?> method : EveryRpc.list()) {
             boolean needed = forGateways.contains(method.getServiceName().replaceAll(".*\\.", ""));
