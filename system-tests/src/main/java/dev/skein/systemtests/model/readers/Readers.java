@@ -118,13 +118,13 @@ public final class Readers implements AutoCloseable {
                 (long) expected.size());
     }
 
-    /** A user from whom the channel hides nothing. */
+    /** A user from whom the channel hides nothing. No user reads dead letters. */
     private Optional<String> readerOfAll(String channel) {
         return model.hasParticipants(channel)
                 ? RoomModel.USERS.stream()
                         .filter(user -> model.channel(channel).room().shows(user, 1))
                         .findFirst()
-                : Optional.of("reader");
+                : Optional.of("reader").filter(anybody -> !channel.equals(Model.LETTERS));
     }
 
     private Stream<UserReads> users(Node node) {
