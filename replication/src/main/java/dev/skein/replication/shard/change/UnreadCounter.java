@@ -1,10 +1,12 @@
 package dev.skein.replication.shard.change;
 
 import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.TailMessage;
 import dev.skein.replication.shard.change.MessageLists.Listed;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
@@ -26,7 +28,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         ChannelPage read(ChannelQuery query);
     }
 
-    /** Of a channel's messages without labels, so much is searched for the user's own. Older ones count as unread. */
+    /** Of a channel's messages without labels, so much is read from the log. The index counts the older ones. */
     private static final int SEARCHED_BYTES_MAX = 256 << 10;
 
     /** Own and expired messages that a count may pass for each one that it may count. */
@@ -70,8 +72,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         long lastUnlabelled = head.firstLabelled() - 1;
         if (firstUnread <= lastUnlabelled && unread <= unreadMax && rowsLeft >= 0) {
             long from = Math.max(firstUnread, lastUnlabelled - rowsLeft + 1);
-            unread += ReadableMessages.count(view, head, from, lastUnlabelled, progress.logTime)
-                    - countOwn(channel, from, lastUnlabelled);
+            unread += countUnlabelled(head, from, lastUnlabelled);
             rowsLeft -= lastUnlabelled - firstUnread + 1;
         }
         return UnreadCount.newBuilder()
@@ -102,15 +103,25 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         }
     }
 
-    private long countOwn(String channel, long first, long last) {
-        if (first > last) {
-            return 0;
+    /** Only the log has their authors, and the times to live of those from below feature level 7. */
+    private long countUnlabelled(ChannelHead head, long first, long last) {
+        long unread = 0;
+        long next = last;
+        int bytesLeft = SEARCHED_BYTES_MAX;
+        while (next >= first && bytesLeft > 0) {
+            ChannelPage page = pages.read(new ChannelQuery(
+                    head.channel(), next, true, (int) (next - first + 1), bytesLeft, OptionalLong.empty()));
+            for (TailMessage message : page.messages()) {
+                MessageBody body = message.stored().getBody();
+                unread += message.serial() >= first && !Authors.user(body).equals(user) ? 1 : 0;
+                bytesLeft -= body.getSerializedSize();
+            }
+            next = page.nextSerial();
+            // A page without gaps has ended at its limit of bytes.
+            if (page.gaps().isEmpty()) {
+                break;
+            }
         }
-        ChannelQuery newestFirst = new ChannelQuery(
-                channel, last, true, (int) (last - first + 1), SEARCHED_BYTES_MAX, OptionalLong.empty());
-        return pages.read(newestFirst).messages().stream()
-                .filter(message -> message.serial() >= first
-                        && Authors.user(message.stored().getBody()).equals(user))
-                .count();
+        return unread + ReadableMessages.count(view, head, first, next, progress.logTime);
     }
 }
