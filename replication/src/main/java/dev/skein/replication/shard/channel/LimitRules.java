@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
  * earlier level, a restore, a new policy or a large deletion. Changes count only as bytes, and read markers not at all.
- * From level 8 on, neither do reactions and deletions.
+ * From level 8 on, neither do reactions and deletions. From level 9 on, an append counts only its text, and the newest
+ * message stays whatever its edits and appends weigh.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
 
@@ -28,6 +29,8 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
     /** Added to a tally's version, because a new feature level changes what counts, but not the policy's version. */
     private static final long ONLY_TEXT = 1L << 40;
 
+    private static final long APPENDED_TEXT = 1L << 41;
+
     public LimitRules(StoreReader state, ShardPolicy policy) {
         this(state, policy, ChannelLimits.of(policy));
     }
@@ -38,7 +41,7 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
             return limits.isSurplus(head, oldest);
         }
         Tally left = without(head, oldest.firstSerial(), oldest.lastSerial(), Long.MAX_VALUE);
-        return limits.isReached(left.messages(), left.bytes());
+        return limits.isReached(left.messages(), left.bytes()) && (left.messages() > 0 || !countsAppendedText());
     }
 
     /** Whether {@link #count} has work. */
@@ -137,7 +140,8 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
 
     private Tally tally(ChannelHead head) {
         Tally stored = head.marks.tally();
-        long version = policy.getVersion() + (countsOnlyText() ? ONLY_TEXT : 0);
+        long version =
+                policy.getVersion() + (countsOnlyText() ? ONLY_TEXT : 0) + (countsAppendedText() ? APPENDED_TEXT : 0);
         return stored.policyVersion() == version ? stored : Tally.empty(version);
     }
 
@@ -161,12 +165,24 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
     }
 
     private long bytes(Stretch stretch) {
-        return limits.bytesMax() == 0 ? 0 : stretch.bytes(this::counts);
+        return limits.bytesMax() == 0 ? 0 : stretch.bytes(this::bytes);
+    }
+
+    /** A streamed answer has many short parts, each with its author and ids. */
+    private long bytes(Label label, long bodyBytes) {
+        if (label.kind() == ChangeKind.CHANGE_KIND_APPEND && countsAppendedText()) {
+            return Math.min(label.payloadBytes(), bodyBytes);
+        }
+        return !label.isChange() || counts(label.kind()) ? bodyBytes : 0;
     }
 
     /** Readers must not push messages out. */
     private boolean counts(ChangeKind change) {
         return countsOnlyText() ? ChangeKinds.isRevision(change) : change != ChangeKind.CHANGE_KIND_READ;
+    }
+
+    private boolean countsAppendedText() {
+        return countsOnlyText() && policy.getFeatureLevel() >= FeatureLevel.SAFE_DEFAULTS;
     }
 
     private boolean countsOnlyText() {

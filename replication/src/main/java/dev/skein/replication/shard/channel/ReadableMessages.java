@@ -1,6 +1,5 @@
 package dev.skein.replication.shard.channel;
 
-import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.store.StoreReader;
 import java.util.ArrayList;
@@ -8,7 +7,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +42,14 @@ public final class ReadableMessages {
                             .count();
         }
 
-        /** Of their bodies. Of changes, only those of these kinds count. */
-        long bytes(Predicate<ChangeKind> counted) {
+        /** What they count, given the label and the size of each body. Without labels, the size counts. */
+        long bytes(ToLongBiFunction<Label, Long> counted) {
             List<Label> labels = run.details().labels();
             return labels.isEmpty()
                     ? run.bytes(first, last)
                     : LongStream.rangeClosed(first, last)
-                            .filter(serial -> {
-                                Label label = labels.get((int) (serial - run.firstSerial()));
-                                return !label.isChange() || counted.test(label.kind());
-                            })
-                            .map(serial -> run.bytes(serial, serial))
+                            .map(serial -> counted.applyAsLong(
+                                    labels.get((int) (serial - run.firstSerial())), run.bytes(serial, serial)))
                             .sum();
         }
 
