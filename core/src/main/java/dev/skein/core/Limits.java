@@ -123,6 +123,9 @@ public final class Limits {
     /** Log time after which a silent producer is forgotten, in milliseconds (7 days). After that: UNKNOWN_PRODUCER. */
     public static final long PRODUCER_IDLE_MS_MAX = 7L * 24 * 3600 * 1000;
 
+    /** The whole life of a user's producer that has stored nothing but read markers. After that: UNKNOWN_PRODUCER. */
+    public static final long PROVISIONAL_PRODUCER_MS_MAX = 10 * 60 * 1000;
+
     /** Shards of a namespace. Reached: INVALID_ARGUMENT. */
     public static final int SHARDS_MAX = 1_024;
 

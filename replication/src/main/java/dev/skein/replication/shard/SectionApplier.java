@@ -21,6 +21,7 @@ import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.Refusals;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.ReceiptRuns;
 import dev.skein.wire.SectionView;
@@ -97,11 +98,26 @@ record SectionApplier(
         }
         List<ReceiptRun> seen = ((SequenceVerdict.Fresh) verdict).seen();
         int from = ReceiptRuns.count(seen);
+        long before = progress.shardSerial;
         Publication publication = publish(section, keys, ordinal, from);
         if (!(publication instanceof Publication.Postponed)) {
-            producers.remember(section, from, marks, publication);
+            producers.remember(
+                    section, from, marks, publication, isLasting(section, publication, progress.shardSerial != before));
         }
         return outcome(seen, publication);
+    }
+
+    /** False for what a user can send without end and without adding to the room: its retry does no harm later. */
+    private boolean isLasting(SectionView section, Publication publication, boolean stored) {
+        boolean ofUser = section.owner() != 0 || section.compareIds();
+        if (!ofUser || !progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)) {
+            return true;
+        }
+        return isChange(section)
+                ? stored
+                        && !ChangeKinds.isMarker(
+                                MessageFields.decode(section.message(0)).getChange())
+                : publication instanceof Publication.Taken;
     }
 
     /** Publishes the messages from {@code from} on. */
@@ -130,6 +146,10 @@ record SectionApplier(
                 return settled;
             }
         }
+        if (reusesIdForDeletion(section, keys)) {
+            return new Publication.Postponed(Refusals.malformed(
+                    "message id", "that of an earlier publish", "a new one for the deletion of another message"));
+        }
         Optional<Error> overLimit = limit(section, keys, from);
         if (overLimit.isPresent()) {
             return new Publication.Postponed(overLimit.get());
@@ -155,6 +175,15 @@ record SectionApplier(
         if (!id.isEmpty()) {
             ids.remember(channel, ids.storedId(section, 0, id, reader), channels.lastSerial(section.channel(0)));
         }
+    }
+
+    /** The retry of a deletion finds its target gone. Any other duplicate would report a deletion that never happened. */
+    private boolean reusesIdForDeletion(SectionView section, ChannelKey[] keys) {
+        return progress.policy.getChanges()
+                && progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)
+                && isChange(section)
+                && changes.wouldDelete(keys[0], section)
+                && known(section, keys, 0) != 0;
     }
 
     /** A section that has only duplicates is never limited. */

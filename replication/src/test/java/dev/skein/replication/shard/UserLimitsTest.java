@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -90,6 +91,35 @@ final class UserLimitsTest {
     }
 
     @Test
+    void refusalsAndMarkersKeepAUsersProducerOnlyForMinutesAfterItsFirstPublish() throws IOException {
+        shard.now += 30L * 86_400_000;
+        room.send(message("ann", "a"));
+        assertEquals("TARGET_NOT_FOUND", send(ofUser(change("eve", "read", 9, ""), 1)));
+        TestShard copy = shard.copy();
+        shard.now += Limits.PROVISIONAL_PRODUCER_MS_MAX;
+        assertEquals("2", send(ofUser(change("eve", "read", 1, ""), 2)));
+        assertEquals("=2", send(ofUser(change("eve", "read", 1, ""), 3)));
+
+        shard.now += 1;
+        room.cleanUp();
+
+        assertEquals(0, room.rows(Keys.PRODUCERS, Keys.PRODUCER_CHECKS, Keys.SEQUENCES));
+        room.assertFollowedBy(copy);
+    }
+
+    @Test
+    void aProducerThatStoresAMessageAfterARefusalLivesOn() {
+        shard.now += 30L * 86_400_000;
+        assertEquals("TARGET_NOT_FOUND", send(ofUser(change("eve", "read", 9, ""), 1)));
+        assertEquals("1", send(ofUser(message("eve", "a"), 2)));
+
+        shard.now += Limits.PRODUCER_IDLE_MS_MAX;
+        room.cleanUp();
+
+        assertEquals("=1", send(ofUser(message("eve", "a"), 2)));
+    }
+
+    @Test
     void anEarlierFeatureLevelIgnoresTheFields() {
         TestShard old = new ChangingShard(1, true, FeatureLevel.COMBINED).shard;
         ShardEntry.Builder entry = ShardEntry.newBuilder()
@@ -110,6 +140,10 @@ final class UserLimitsTest {
 
     private static PublishSection.Builder numbered(PublishSection.Builder section, long sequence) {
         return section.setProducer(ByteString.copyFromUtf8("0123456789abcdef")).setFirstSequence(sequence);
+    }
+
+    private static PublishSection.Builder ofUser(MessageBody.Builder body, long sequence) {
+        return numbered(slow(body), sequence).clearPauseMs().setOwner(1);
     }
 
     private static PublishSection.Builder shortLived(long sequence) {

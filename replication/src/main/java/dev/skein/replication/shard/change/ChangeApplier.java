@@ -73,6 +73,16 @@ public final class ChangeApplier implements RemovalListener {
         return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, section, message)).verdict();
     }
 
+    /** Whether a change is the deletion of a message that is still there. */
+    public boolean wouldDelete(ChannelKey channel, SectionView section) {
+        Change change = MessageFields.decode(section.message(0)).getChange();
+        if (change.getKind() != ChangeKind.CHANGE_KIND_DELETE || change.getTarget() < 1) {
+            return false;
+        }
+        Original target = new ChangeRows(writes, channels.head(channel.toString())).original(change.getTarget());
+        return target != null && target.expiresMillis() > progress.logTime;
+    }
+
     /** Whether a read marker names an earlier message than its user's present one. */
     public boolean movesMarkerBack(ChannelKey channel, ByteString body) {
         Label label = Label.of(channel, MessageFields.decode(body));

@@ -14,7 +14,7 @@ public final class Producer extends RecentRow<ByteString> {
 
     /** Last sequence taken; the next one must be one more. */
     public long last;
-    /** Log time of the last section taken. */
+    /** Log time of the last section taken, or of the first while it is provisional. */
     long lastTime;
     /** Where the first remembered section starts. */
     public long rememberedFrom = 1;
@@ -26,6 +26,9 @@ public final class Producer extends RecentRow<ByteString> {
 
     /** It is forgotten after so long a silence. */
     long idleMillis = Limits.PRODUCER_IDLE_MS_MAX;
+
+    /** Whether it is a user's that has stored nothing but read markers. Its sections do not prolong its life. */
+    boolean provisional;
 
     /** Not part of the row. */
     final SectionStarts sections = new SectionStarts();
@@ -47,6 +50,7 @@ public final class Producer extends RecentRow<ByteString> {
         producer.checkTime = reader.number();
         producer.attributed = reader.hasMore() && reader.number() != 0;
         producer.idleMillis = reader.hasMore() ? reader.number() : Limits.PRODUCER_IDLE_MS_MAX;
+        producer.provisional = reader.hasMore() && reader.number() != 0;
         return producer;
     }
 
@@ -62,7 +66,8 @@ public final class Producer extends RecentRow<ByteString> {
                 .number(rememberedFrom)
                 .number(checkTime);
         if (idleMillis != Limits.PRODUCER_IDLE_MS_MAX) {
-            return row.number(attributed ? 1 : 0).number(idleMillis).done();
+            row.number(attributed ? 1 : 0).number(idleMillis);
+            return (provisional ? row.number(1) : row).done();
         }
         return (attributed ? row.number(1) : row).done();
     }

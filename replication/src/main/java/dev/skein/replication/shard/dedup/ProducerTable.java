@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>From level 8 on, a user's producer is stored under a hash of its id and its owner. History shows producer ids, but
  * a user who sends another's id reaches only a producer of their own.
  *
+ * <p>From level 9 on, a user's producer is provisional until it stores something other than a read marker. It then
+ * lives for minutes from its first section, so neither refusals nor a user who may only read leave lasting rows.
+ *
  * <p>What is forgotten is decided by sequence distance and log time alone; rows are removed later, some at a time.
  */
 public final class ProducerTable {
@@ -86,23 +89,34 @@ public final class ProducerTable {
         return compare(section, marks, producer, (i, mark) -> marks[i] == mark || earlierForm.matches(i, mark));
     }
 
-    /** Consumes the sequences of the section's messages from {@code from} on. */
-    public void remember(SectionView section, int from, int[] marks, Publication publication) {
+    /**
+     * Consumes the sequences of the section's messages from {@code from} on.
+     *
+     * @param lasting whether the section ends a producer's provisional state
+     */
+    public void remember(SectionView section, int from, int[] marks, Publication publication, boolean lasting) {
         ByteString id = storedId(section);
         Producer producer = known(id);
         if (producer == null) {
             Producer earlier = unattributed(section);
-            producer = start(id, idleMillis(section));
+            boolean provisional = !lasting && earlier == null;
+            producer = start(id, provisional ? Limits.PROVISIONAL_PRODUCER_MS_MAX : idleMillis(section));
+            producer.provisional = provisional;
             if (earlier != null) {
                 copySections(earlier, producer);
             }
+        } else if (producer.provisional && lasting) {
+            producer.provisional = false;
+            producer.idleMillis = idleMillis(section);
+        }
+        if (!producer.provisional || producer.last == 0) {
+            producer.lastTime = progress.logTime;
         }
         producer.attributed = progress.hasLevel(FeatureLevel.IDENTITY);
         RememberedSection remembered = RememberedSection.of(section, from, marks, publication);
         writes.put(Keys.sequence(id, remembered.first()), remembered.row());
         producer.sections.add(remembered.first());
         producer.last = remembered.last();
-        producer.lastTime = progress.logTime;
         producers.changed(producer);
         if (section.confirmedSequence() != 0 && progress.isBounded()) {
             removeSections(producer, confirmed(section), CONFIRMED_PER_SECTION);
