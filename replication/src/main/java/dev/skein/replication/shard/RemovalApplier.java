@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.replication.PublishOutcome;
@@ -11,6 +12,7 @@ import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.letter.LetterTables;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.Refusals;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,9 +45,17 @@ final class RemovalApplier {
     Optional<CommandOutcome> settled(Removal removal) throws InvalidProtocolBufferException {
         ChannelHead head = channels.head(removal.getChannel());
         return recent.find(removal)
-                .<CommandOutcome>map(first -> new CommandOutcome.Removed(
-                        first.toBuilder().setDuplicate(true).build()))
+                .map(first -> repeated(removal, first))
                 .or(() -> RemovalRules.refusal(removal, writes, progress, head).map(CommandOutcome.Refused::new));
+    }
+
+    private CommandOutcome repeated(Removal removal, RemovalResult first) {
+        boolean comparable = first.getSelection() != 0 && removal.getSelection() != 0;
+        return comparable && first.getSelection() != removal.getSelection()
+                ? new CommandOutcome.Refused(Refusals.malformed(
+                        "idempotency key", "that of an earlier deletion", "a new one for other messages"))
+                : new CommandOutcome.Removed(
+                        first.toBuilder().clearSelection().setDuplicate(true).build());
     }
 
     CommandOutcome apply(Removal removal, Notice notice) throws InvalidProtocolBufferException {
@@ -63,7 +73,8 @@ final class RemovalApplier {
                 result.setNoticeSerial(accepted.receipts().get(0).getSerial());
             }
         }
-        recent.remember(removal, result.build());
+        long selection = progress.hasLevel(FeatureLevel.SAFE_DEFAULTS) ? removal.getSelection() : 0;
+        recent.remember(removal, result.clone().setSelection(selection).build());
         progress.digest.add(result.getMessages());
         return new CommandOutcome.Removed(result.build());
     }

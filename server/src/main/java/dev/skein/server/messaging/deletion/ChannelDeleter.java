@@ -160,7 +160,7 @@ public final class ChannelDeleter {
         return channel;
     }
 
-    private static RemoveMessagesRequest toLeader(
+    private RemoveMessagesRequest toLeader(
             DeleteMessagesRequest request, long owner, Located channel, ChannelExtent extent) {
         if (request.getEpoch() != 0 && request.getEpoch() != extent.epoch()) {
             String present = Long.toUnsignedString(extent.epoch());
@@ -176,12 +176,27 @@ public final class ChannelDeleter {
                         .setChannel(channel.name().full())
                         .setEpoch(extent.epoch())
                         .setOwner(owner)
+                        .setSelection(shards.featureLevel() >= FeatureLevel.SAFE_DEFAULTS ? selection(request) : 0)
                         .setRequestId(
                                 request.getRequestId().isEmpty()
                                         ? ByteString.copyFromUtf8(
                                                 UUID.randomUUID().toString())
                                         : request.getRequestId()));
         return (request.hasNotice() ? toLeader.setNotice(request.getNotice()) : toLeader).build();
+    }
+
+    /** Never 0. It is made of the request, because the range of a purge grows between two attempts. */
+    private static long selection(DeleteMessagesRequest request) {
+        return 1
+                | Hashing.sha256()
+                        .newHasher()
+                        .putInt(request.getSelectionCase().getNumber())
+                        .putLong(request.getSerials().getFirst())
+                        .putLong(request.getSerials().getLast())
+                        .putLong(request.getBeforeSerial())
+                        .putLong(request.getBeforeTimeMs())
+                        .hash()
+                        .asLong();
     }
 
     /** A serial that has not been assigned is refused, because the caller cannot mean the message that will get it. */
