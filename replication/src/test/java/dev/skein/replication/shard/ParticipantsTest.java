@@ -71,6 +71,23 @@ final class ParticipantsTest {
     }
 
     @Test
+    void forgettingAUserRemovesOnlyTheDescriptionThatTheyWroteAlsoAfterTheyHaveLeft() {
+        createWithBob();
+        send(section(ROOM, describe("ann", "1")));
+        send(section(ROOM, describe("bob", "2")));
+        send(byUser(ROOM, change("bob", RoomAction.ROOM_ACTION_LEAVE, "")));
+        assertEquals(List.of(), rooms(shard, "bob"));
+        assertEquals(1, roomsThatKnow("bob"));
+
+        send(section(ROOM, change("", RoomAction.ROOM_ACTION_FORGET, "ann")));
+        assertEquals("2", description());
+        send(section(ROOM, change("", RoomAction.ROOM_ACTION_FORGET, "bob")));
+
+        assertEquals("", description());
+        assertEquals(0, room.rows(Keys.USER_ROOMS));
+    }
+
+    @Test
     void aMuteEndsWithLogTime() {
         createWithBob();
         MessageBody.Builder mute = change("ann", ROOM_ACTION_MUTE, "bob");
@@ -226,6 +243,26 @@ final class ParticipantsTest {
     private void createWithBob() {
         assertEquals("1", send(byUser(ROOM, change("ann", ROOM_ACTION_CREATE, ""))));
         assertEquals("2", send(byUser(ROOM, change("ann", ROOM_ACTION_ADD, "bob"))));
+    }
+
+    private static MessageBody.Builder describe(String author, String description) {
+        MessageBody.Builder body = change(author, RoomAction.ROOM_ACTION_UPDATE, "");
+        body.getChangeBuilder().getRoomBuilder().setDescription(description);
+        return body;
+    }
+
+    private String description() {
+        ReadRoomsRequest request =
+                ReadRoomsRequest.newBuilder().setDescribe(ROOM).build();
+        return shard.machine.readRooms(request).getDescribed().getRoom().getDescription();
+    }
+
+    private int roomsThatKnow(String user) {
+        ReadRoomsRequest request = ReadRoomsRequest.newBuilder()
+                .setUser(user)
+                .setRank(RankQuery.newBuilder().setFormer(true).setLimit(100))
+                .build();
+        return shard.machine.readRooms(request).getRankedCount();
     }
 
     private static List<String> rooms(TestShard of, String user) {

@@ -70,7 +70,7 @@ final class RoomReader {
                 ReadRoomsResponse.newBuilder().setEpoch(progress.epoch()).setIndex(progress.index);
         switch (request.getQueryCase()) {
             case ADMISSION -> admit(request.getAdmission(), response);
-            case DESCRIBE -> response.setDescribed(describe(request.getDescribe()));
+            case DESCRIBE -> describe(request.getDescribe(), response);
             case PARTICIPANTS -> response.setParticipants(participants(request.getParticipants()));
             case REACTIONS -> response.setReactions(reactions(request.getReactions()));
             case RANK -> response.addAllRanked(rank(request.getRank()));
@@ -88,7 +88,7 @@ final class RoomReader {
         }
     }
 
-    private DescribeRoomResponse describe(String channel) {
+    private void describe(String channel, ReadRoomsResponse.Builder response) {
         RoomRecord room = rooms.room(channel);
         ParticipantRecord own = rooms.participant(channel, user);
         if (request.getByUser() && !takesPart(own) && (room == null || !room.getOpen() || own.getBanned())) {
@@ -102,10 +102,9 @@ final class RoomReader {
         if (takesPart(own)) {
             described.setOwn(participant(user, own, readThrough(head, user)));
         }
-        return DescribeRoomResponse.newBuilder()
-                .setRoom(described)
-                .setPosition(end(head))
-                .build();
+        response.setDescribedMs(room.getDescribedMs())
+                .setDescribed(
+                        DescribeRoomResponse.newBuilder().setRoom(described).setPosition(end(head)));
     }
 
     private ListParticipantsResponse participants(ListParticipantsRequest query) {

@@ -4,6 +4,7 @@ import static dev.skein.replication.shard.room.RoomRows.takesPart;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.MessageBody;
@@ -56,6 +57,7 @@ final class RoomEdit {
         this.before = rows.room(channel);
         this.room = before == null ? RoomRecord.newBuilder() : before.toBuilder();
         plan();
+        noteDescriber();
     }
 
     RoomRecord room() {
@@ -90,7 +92,7 @@ final class RoomEdit {
             case ROOM_ACTION_LEAVE, ROOM_ACTION_REMOVE -> edit(subject, this::expel);
             case ROOM_ACTION_BAN -> edit(subject, user -> expel(user).setBanned(true));
             case ROOM_ACTION_UNBAN -> edit(subject, this::unban);
-            case ROOM_ACTION_FORGET -> edit(subject, ParticipantRecord.Builder::clear);
+            case ROOM_ACTION_FORGET -> forget();
             case ROOM_ACTION_SET_ROLE -> {
                 requireNotDirect();
                 editParticipant(user -> user.setRoleValue(change.getRoleValue()));
@@ -153,6 +155,28 @@ final class RoomEdit {
         room.setOpen(change.hasOpen() ? change.getOpen() : room.getOpen())
                 .setHideHistory(change.hasHideHistory() ? change.getHideHistory() : room.getHideHistory())
                 .setDescription(change.hasDescription() ? change.getDescription() : room.getDescription());
+    }
+
+    private void forget() {
+        edit(subject, ParticipantRecord.Builder::clear);
+        if (progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)
+                && room.getDescribedBy().equals(subject)) {
+            room.clearDescription();
+        }
+    }
+
+    /** A description outlives its change, so the room records whose erasure must remove it. */
+    private void noteDescriber() {
+        String earlier = before == null ? "" : before.getDescription();
+        if (!progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)
+                || room.getDescription().equals(earlier)) {
+            return;
+        }
+        if (room.getDescription().isEmpty()) {
+            room.clearDescribedBy().clearDescribedMs();
+        } else {
+            room.setDescribedBy(author).setDescribedMs(progress.logTime);
+        }
     }
 
     private void mute() {

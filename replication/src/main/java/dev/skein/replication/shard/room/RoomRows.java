@@ -32,6 +32,9 @@ public record RoomRows(StoreReader state) {
     /** For each user who has added this one to rooms, to how many of the present ones. */
     private static final byte INVITATIONS = 3;
 
+    /** Rooms whose description the user has written. */
+    static final byte DESCRIBED = 4;
+
     private static final byte[] NOTHING = {};
 
     public static boolean takesPart(ParticipantRecord user) {
@@ -96,10 +99,21 @@ public record RoomRows(StoreReader state) {
         return userKey(user, INVITATIONS, Long.toHexString(invitation));
     }
 
-    /** Passes on each of a user's rooms, with the log time at which they joined. */
+    /**
+     * Passes on each of a user's rooms, with the log time at which they joined.
+     *
+     * @param withFormer also every other room that keeps something of the user. A room may then come twice
+     */
     public void forEachRoom(String user, boolean withFormer, ObjLongConsumer<String> room) {
-        byte[] from = userKey(user, PRESENT, "");
-        try (Cursor rows = state.ascending(from, userKey(user, withFormer ? FORMER + 1 : FORMER, ""))) {
+        forEachRoom(user, PRESENT, withFormer ? FORMER : PRESENT, room);
+        if (withFormer) {
+            forEachRoom(user, DESCRIBED, DESCRIBED, room);
+        }
+    }
+
+    private void forEachRoom(String user, int firstPart, int lastPart, ObjLongConsumer<String> room) {
+        byte[] from = userKey(user, firstPart, "");
+        try (Cursor rows = state.ascending(from, userKey(user, lastPart + 1, ""))) {
             while (rows.next()) {
                 room.accept(text(rows.key(), from.length), number(rows.value()));
             }

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.room;
 
 import static dev.skein.replication.shard.room.RoomRows.takesPart;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.MessageBody;
@@ -140,7 +141,7 @@ public final class RoomTable implements RemovalListener {
                     .build();
             room.setParticipants(room.getParticipants() + put(channel, user.getUser(), restored));
         }
-        put(RoomRows.key(Keys.ROOMS, channel), room.build().toByteArray());
+        put(channel, room.build());
         long activityMillis = Math.min(state.getRoom().getActivityMs(), lastMillis);
         if (activityMillis != 0) {
             setActivity(channel, activityMillis);
@@ -186,7 +187,7 @@ public final class RoomTable implements RemovalListener {
 
     private void write(String channel, RoomEdit edit) {
         if (edit.changesRoom()) {
-            put(RoomRows.key(Keys.ROOMS, channel), edit.room().toByteArray());
+            put(channel, edit.room());
             note(channel, "");
         }
         edit.participants().forEach((user, record) -> {
@@ -204,6 +205,19 @@ public final class RoomTable implements RemovalListener {
         if (takesPart(record)) {
             note(channel, user);
         }
+    }
+
+    private void put(String channel, RoomRecord room) {
+        if (progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)) {
+            RoomRecord before = rows.room(channel);
+            if (before != null && !before.getDescribedBy().isEmpty()) {
+                writes.remove(RoomRows.userKey(before.getDescribedBy(), RoomRows.DESCRIBED, channel));
+            }
+            if (!room.getDescribedBy().isEmpty()) {
+                writes.put(RoomRows.userKey(room.getDescribedBy(), RoomRows.DESCRIBED, channel), row(0));
+            }
+        }
+        put(RoomRows.key(Keys.ROOMS, channel), room.toByteArray());
     }
 
     /** Replaces a record in both tables. Returns by how much the number of participants has changed. */

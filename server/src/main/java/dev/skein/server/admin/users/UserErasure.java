@@ -59,7 +59,7 @@ public final class UserErasure {
             "messages that name no author: from services, deletion notices, and some gRPC publishes before level 8",
             "edits that the user made as a moderator, until their messages are deleted",
             "namespaces deleted in the last 10 minutes, which nodes erase by themselves",
-            "descriptions of rooms that the user wrote",
+            "descriptions of rooms from before feature level 9 whose changes had left the history",
             "channel names, message ids, and hashes of the name and of reactions",
             "the name in the audit log, the list of revoked tokens and the nodes' own log output",
             "the disks of removed nodes, and blocks that the file system or the device has freed");
@@ -246,7 +246,7 @@ public final class UserErasure {
                 ? CompletableFuture.completedFuture(0L)
                 : audited(
                         "shard=" + shard + " messages=" + found.messages().size(),
-                        () -> messages.delete(found, changes));
+                        () -> messages.delete(shard, found, changes));
     }
 
     private void passed(UserMessages.Found found, long deleted) {

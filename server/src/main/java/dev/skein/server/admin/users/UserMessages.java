@@ -15,6 +15,7 @@ import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.node.v1.RankQuery;
+import dev.skein.proto.node.v1.RankedRoom;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
@@ -62,24 +63,54 @@ record UserMessages(MessagingServices messaging, String user) {
         forget.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_FORGET).setUser(user);
         return messaging.rooms().source().read(shard, query, Requester.NODE).thenCompose(found -> {
             CompletableFuture<?>[] all = found.getRankedList().stream()
-                    .map(room -> publish(room.getChannel(), forget).thenAccept(outcome -> {
-                        if (outcome instanceof PublishOutcome.Refused refused) {
-                            throw new ReplicationException(refused.error());
-                        }
-                    }))
+                    .map(RankedRoom::getChannel)
+                    .distinct()
+                    .map(channel -> changeRoom(channel, forget))
                     .toArray(CompletableFuture<?>[]::new);
             return CompletableFuture.allOf(all).thenApply(done -> all.length > 0);
         });
     }
 
     /** Completes with how many of them were still there. */
-    CompletableFuture<Long> delete(Found found, boolean changes) {
+    CompletableFuture<Long> delete(ShardId shard, Found found, boolean changes) {
         long epoch = found.through().getEpoch();
         CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
         for (PatternEvent event : found.messages()) {
-            total = total.thenCombine(delete(event, epoch, changes), Long::sum);
+            total = total.thenCombine(
+                    clearOldDescription(shard, event).thenCompose(_ -> delete(event, epoch, changes)), Long::sum);
         }
         return total;
+    }
+
+    /** A room does not know who wrote a description from below feature level 9, but the user's change still shows it. */
+    private CompletableFuture<Void> clearOldDescription(ShardId shard, PatternEvent event) {
+        String written = event.getMessage().getBody().getChange().getRoom().getDescription();
+        if (written.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ReadRoomsRequest.Builder query =
+                ReadRoomsRequest.newBuilder().setConfirm(true).setDescribe(event.getChannel());
+        Change.Builder clear = Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM);
+        clear.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_UPDATE).setDescription("");
+        return messaging
+                .rooms()
+                .source()
+                .read(shard, query, Requester.NODE)
+                .thenCompose(room -> room.getDescribedMs() == 0
+                                && room.getDescribed()
+                                        .getRoom()
+                                        .getDescription()
+                                        .equals(written)
+                        ? changeRoom(event.getChannel(), clear)
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> changeRoom(String channel, Change.Builder change) {
+        return publish(channel, change).thenAccept(outcome -> {
+            if (outcome instanceof PublishOutcome.Refused refused) {
+                throw new ReplicationException(refused.error());
+            }
+        });
     }
 
     private CompletableFuture<Long> delete(PatternEvent event, long epoch, boolean changes) {

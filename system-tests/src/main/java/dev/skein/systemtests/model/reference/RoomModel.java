@@ -30,6 +30,10 @@ public final class RoomModel {
 
         static final Settings PRIVATE = new Settings(false, false, false, "");
 
+        Settings withoutDescription() {
+            return new Settings(open, hideHistory, direct, "");
+        }
+
         Settings with(RoomChange change) {
             return new Settings(
                     change.open().orElse(open),
@@ -44,6 +48,10 @@ public final class RoomModel {
 
     private int hour;
     private @Nullable Settings settings;
+
+    /** The user whose erasure removes the description. */
+    private String describedBy = "";
+
     private final NavigableMap<String, Seat> seats = new TreeMap<>();
     private final Set<String> banned = new TreeSet<>();
     /** Those whose ban from a direct conversation was lifted, and who have not opened it since. */
@@ -108,6 +116,7 @@ public final class RoomModel {
     RoomModel copy(long lastSerial) {
         RoomModel copy = new RoomModel();
         copy.settings = settings;
+        copy.describedBy = describedBy;
         seats.forEach((user, seat) -> copy.seats.put(
                 user, new Seat(seat.role, Math.min(seat.joinedSerial - 1, lastSerial) + 1, seat.hidden)));
         copy.banned.addAll(banned);
@@ -129,6 +138,7 @@ public final class RoomModel {
 
     private void apply(long serial, String author, RoomChange change) {
         String user = change.user().isEmpty() ? author : change.user();
+        String description = description();
         switch (change.action()) {
             case CREATE -> {
                 settings = Settings.PRIVATE.with(change);
@@ -160,9 +170,19 @@ public final class RoomModel {
                 expel(user);
                 banned.remove(user);
                 mutedInHour.remove(user);
+                if (describedBy.equals(user)) {
+                    settings = settings().orElseThrow().withoutDescription();
+                }
             }
             case UNKNOWN -> throw new IllegalArgumentException(change.toString());
         }
+        if (!description().equals(description)) {
+            describedBy = description().isEmpty() ? "" : author;
+        }
+    }
+
+    private String description() {
+        return settings().map(Settings::description).orElse("");
     }
 
     private void admit(String user, RoomRole role, long serial) {
