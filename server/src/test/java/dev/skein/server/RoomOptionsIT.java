@@ -221,7 +221,7 @@ class RoomOptionsIT {
 
     @Test
     void spellingsOfAnEmojiAreOneReactionWhichAModeratorCanRemove() {
-        create("emoji", "normalize_reactions: true");
+        create("emoji", "");
         cluster.publish("emoji:a", "1");
         EdgeClient ann = connect("ann", cluster.gateway);
         assertAccepted(publish(ann, "a", reaction("react", "\\u2764", "")));
@@ -239,7 +239,6 @@ class RoomOptionsIT {
     @Test
     void anotherSpellingDoesNotGetAReactionPastTheHook() {
         namespace = "hooked";
-        cluster.asRoot("Admin/AlterNamespace", "name: 'hooked' rooms {normalize_reactions: true}");
         cluster.publish("hooked:a", "1");
         EdgeClient eve = connect("eve", cluster.gateway);
 
@@ -302,6 +301,85 @@ class RoomOptionsIT {
 
             rooms.forEach(room -> eventually(() -> assertEquals(1, stored(bob, room))));
         }
+    }
+
+    @Test
+    void withoutOptionsAReadersMarkersReplaceEachOtherAndAreLimited() {
+        create("markers", "");
+        cluster.asRoot(
+                "Messaging/Publish",
+                "publish {section {channels {channel: 'markers:a' " + "messages {payload: '1'} ".repeat(200) + "}}}");
+        EdgeClient eve = connect("eve", cluster.gateway);
+
+        int taken = 0;
+        JsonNode refusal;
+        while ((refusal = publish(eve, "a", marker(taken + 1)).get("error")) == null) {
+            taken++;
+        }
+
+        assertEquals(196, refusal.path("code").asInt(), refusal::toString);
+        assertTrue(refusal.path("retry_after_ms").asInt() > 0, refusal::toString);
+        assertTrue(taken >= 30, taken + " markers");
+        assertAccepted(publish(connect("bob", cluster.gateway), "a", marker(1)));
+        JsonNode page = call(eve, "history", "{'channel':'markers:a'}").at("/rpc/data/publications");
+        assertEquals(2, page.findValues("skein-edge-change").size(), page::toString);
+    }
+
+    @Test
+    void markersWithoutATargetAreSoonRefusedWithoutTheLog() {
+        create("targets", "");
+        EdgeClient eve = connect("eve", cluster.gateway);
+
+        eventually(() -> {
+            List<Integer> codes = IntStream.range(0, 200)
+                    .mapToObj(i -> publish(eve, "none" + i, marker(1))
+                            .at("/error/code")
+                            .asInt())
+                    .toList();
+            assertTrue(codes.contains(111), codes::toString);
+        });
+    }
+
+    @Test
+    void aLimitByCountBoundsWithdrawnReactions() {
+        create("toggles", "");
+        cluster.asRoot("Admin/AlterNamespace", "name: 'toggles' retention {messages_per_channel: 10}");
+        cluster.publish("toggles:a", "1");
+        EdgeClient eve = connect("eve", cluster.gateway);
+
+        IntStream.range(0, 260).forEach(i -> toggle(eve, "r" + i));
+
+        eventually(() -> assertEquals(
+                1,
+                call(eve, "history", "{'channel':'toggles:a','before':10}")
+                        .at("/rpc/data/publications")
+                        .size()));
+        assertEquals(
+                3,
+                call(eve, "history", "{'channel':'toggles:a','before':12}")
+                        .at("/rpc/data/publications")
+                        .size());
+    }
+
+    @Test
+    void aDeletionThatReusesARequestIdForOtherMessagesIsRefused() {
+        create("reused", "");
+        List.of("1", "2").forEach(payload -> cluster.publish("reused:a", payload));
+        String deletion = "channel: 'reused:a' request_id: 'report' serials {first: %1$d last: %1$d}";
+        String purge = "channel: 'reused:a' request_id: 'purge' all: true";
+        cluster.asRoot("Deletion/DeleteMessages", deletion.formatted(1));
+
+        try (AccessProbe other =
+                cluster.storage.rpc("Deletion/DeleteMessages", AccessCluster.ROOT, deletion.formatted(2))) {
+            other.await(AccessProbe.END + "INVALID_ARGUMENT");
+        }
+
+        assertTrue(
+                cluster.asRoot("Deletion/DeleteMessages", deletion.formatted(1)).has("messages: 1"));
+        cluster.asRoot("Deletion/DeleteMessages", purge);
+        cluster.publish("reused:a", "3");
+        cluster.asRoot("Deletion/DeleteMessages", purge);
+        assertEquals(1, stored(connect("ann", cluster.gateway), "a"));
     }
 
     @Test
@@ -453,6 +531,10 @@ class RoomOptionsIT {
     private void toggle(EdgeClient client, String name) {
         assertAccepted(publish(client, "a", reaction("react", name, "")));
         assertAccepted(publish(client, "a", reaction("unreact", name, "")));
+    }
+
+    private static String marker(int target) {
+        return "'change':{'kind':'read','target':" + target + "}";
     }
 
     private static String reaction(String kind, String name, String more) {

@@ -2,6 +2,7 @@ package dev.skein.replication.control;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.RoomOptions;
@@ -14,10 +15,26 @@ public final class RoomRules {
 
     public static final Duration COMPACT_AFTER_MAX = Duration.ofDays(365);
 
+    /** Long enough for a subscriber that was offline overnight. */
+    private static final Duration COMPACT_AFTER_DEFAULT = Duration.ofDays(1);
+
     /** What a shard allows beyond twice its share. It covers the uneven spread of a few rooms over many shards. */
     private static final int SPARE_ROOMS = 40;
 
     private RoomRules() {}
+
+    /** The options in force. The stored ones lack what {@code changes} implies, because the cluster id hashes them. */
+    public static RoomOptions inForce(NamespaceSpec spec, int featureLevel) {
+        RoomOptions rooms = spec.getRooms();
+        if (featureLevel < FeatureLevel.SAFE_DEFAULTS || !spec.getChanges()) {
+            return rooms;
+        }
+        return rooms.toBuilder()
+                .setNormalizeReactions(true)
+                .setCompactAfterMs(
+                        rooms.getCompactAfterMs() == 0 ? COMPACT_AFTER_DEFAULT.toMillis() : rooms.getCompactAfterMs())
+                .build();
+    }
 
     /** Rooms of one user in one shard. No shard knows the total, so each has a limit of its own. */
     public static int userRoomsMax(int shards) {

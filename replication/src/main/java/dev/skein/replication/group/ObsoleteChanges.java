@@ -4,11 +4,13 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.change.GoneQueue;
+import dev.skein.replication.shard.change.SurplusChanges;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Tells a leader which deletions and withdrawn reactions to compact: those that are old enough, and that every consumer
- * group is done with. Owned by the host's thread.
+ * Tells a leader which deletions and withdrawn reactions to compact: those that are old enough or over a limit by count,
+ * once every consumer group is done with them. Owned by the host's thread.
  */
 final class ObsoleteChanges {
 
@@ -17,6 +19,7 @@ final class ObsoleteChanges {
 
     private final ShardMachine machine;
     private final GoneQueue queue = GoneQueue.ofObsolete();
+    private final SurplusChanges surplus = new SurplusChanges();
     private long groupsReadMillis;
     private long doneBeforeMillis;
 
@@ -24,15 +27,16 @@ final class ObsoleteChanges {
         this.machine = machine;
     }
 
-    /**
-     * Those that will be due after a delay. Once compaction is switched off all are, and apply only empties the queue.
-     */
+    /** Those that will be due after a delay. */
     List<GoneMessage> due(long nowMillis, long delayMillis) {
         if (!machine.policy().getChanges() || machine.featureLevel() < FeatureLevel.CROWDS) {
             return List.of();
         }
         long horizon = Math.max(0, nowMillis + delayMillis - machine.policy().getCompactAfterMs());
-        List<GoneMessage> due = machine.housekeeping().gone(queue, horizon);
+        List<GoneMessage> due = Stream.concat(
+                        machine.housekeeping().gone(queue, horizon).stream(),
+                        machine.housekeeping().surplus(surplus).stream())
+                .toList();
         if (due.isEmpty() || machine.consumers().headers().isEmpty()) {
             return due;
         }

@@ -150,7 +150,8 @@ final class ShardPlan {
             policy.setPresence(namespace.getSpec().getPresence());
         }
         if (featureLevel >= FeatureLevel.CROWDS) {
-            policy.setCompactAfterMs(namespace.getSpec().getRooms().getCompactAfterMs());
+            policy.setCompactAfterMs(
+                    RoomRules.inForce(namespace.getSpec(), featureLevel).getCompactAfterMs());
         }
         if (namespace.getSpec().getRooms().getParticipants()) {
             policy.setUserRoomsMax(RoomRules.userRoomsMax(namespace.getSpec().getShards()));

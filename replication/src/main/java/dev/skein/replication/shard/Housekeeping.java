@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.replication.shard.change.GoneQueue;
+import dev.skein.replication.shard.change.SurplusChanges;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.Expiry;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -104,6 +105,13 @@ public final class Housekeeping {
     public List<GoneMessage> gone(GoneQueue queue, long millis) {
         try (StoreView view = view()) {
             return queue.due(view, millis);
+        }
+    }
+
+    /** See {@link SurplusChanges#find}. */
+    public List<GoneMessage> surplus(SurplusChanges changes) {
+        try (StoreView view = view()) {
+            return changes.find(view);
         }
     }
 

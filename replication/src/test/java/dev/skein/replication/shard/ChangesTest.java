@@ -82,7 +82,7 @@ final class ChangesTest {
 
         assertFalse(room.commands.logHolds("secret"));
         assertEquals(List.of("1@1 kept"), folded(shard, ""));
-        assertEquals(1, room.derivedRows());
+        assertEquals(2, room.derivedRows(), "those of the kept message and of the deletion");
     }
 
     @Test

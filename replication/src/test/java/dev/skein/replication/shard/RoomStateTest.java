@@ -11,10 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.replication.shard.change.SurplusChanges;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Table;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -128,6 +131,75 @@ final class RoomStateTest {
                     "step " + step);
         }
         assertTrue(old.rows(Keys.MESSAGE_LISTS) <= 8);
+    }
+
+    @Test
+    void aLimitByCountKeepsOnlyTheNewestWithdrawalsAndDeletions() throws IOException {
+        compact();
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setMessagesPerChannel(300)));
+        room.send(message("ann", "kept"));
+        for (int i = 0; i < 700; i++) {
+            room.sendAll(List.of(change("eve", "react", 1, "r" + i), change("eve", "unreact", 1, "r" + i)));
+        }
+        for (int i = 0; i < 100; i++) {
+            room.send(change("eve", "delete", Long.parseLong(room.send(message("eve", "gone"))), ""));
+        }
+        TestShard copy = shard.copy();
+
+        SurplusChanges surplus = new SurplusChanges();
+        shard.apply(ShardEntry.newBuilder()
+                .setCleanup(Cleanup.newBuilder()
+                        .setBudget(4_096)
+                        .addAllObsolete(shard.machine.housekeeping().surplus(surplus))));
+
+        assertEquals(1 + 2 * 200 + 100, room.commands.texts().size());
+        assertEquals(List.of(), shard.machine.housekeeping().surplus(surplus));
+        assertEquals(List.of("1@1 kept"), folded(shard, "eve"));
+        room.assertFollowedBy(copy);
+        assertEquals(List.of(), copy.machine.housekeeping().surplus(new SurplusChanges()));
+    }
+
+    @Test
+    void aLimitByBytesCountsTheTextOfAppendsAndKeepsTheNewestMessage() {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(1_000)));
+        room.send(message("ann", "question"));
+        room.send(message("bot", ""));
+
+        for (int i = 0; i < 100; i++) {
+            room.send(change("bot", "append", 2, "word ").setMessageId("the part with the number " + i));
+        }
+        room.cleanUp();
+        assertEquals(2, folded(shard, "ann").size());
+
+        room.send(change("bot", "append", 2, "x".repeat(5_000)));
+        room.cleanUp();
+        assertEquals(List.of("2@103 " + "word ".repeat(100) + "x".repeat(5_000)), folded(shard, "ann"));
+    }
+
+    @Test
+    void expiredMessagesFromBelowLevelSevenAreNotUnread() {
+        ChangingShard old = new ChangingShard(1, false, FeatureLevel.CONSUMER_GROUPS);
+        old.sendAll(List.of(message("ann", "kept"), message("bob", "own")));
+        for (int i = 0; i < 3; i++) {
+            old.sendAll(Collections.nCopies(500, message("ann", "brief").setTtlMs(1_000)));
+        }
+        old.shard.policy(
+                policy -> policy.setFeatureLevel(FeatureLevel.SUPPORTED).setChanges(true));
+        old.shard.now += 2_000;
+        old.send(message("ann", "new"));
+
+        assertEquals(2, unread(old.shard, "bob", 1_000).getUnread());
+    }
+
+    @Test
+    void aDeletionWithTheIdOfAnotherIsRefused() {
+        room.sendAll(List.of(message("ann", "a"), message("ann", "b")));
+        MessageBody.Builder first = change("ann", "delete", 1, "").setMessageId("report");
+
+        assertEquals("3", room.send(first));
+        assertEquals("=3", room.send(first));
+        assertEquals(
+                "INVALID_ARGUMENT", room.send(change("ann", "delete", 2, "").setMessageId("report")));
     }
 
     private void compact() {

@@ -13,7 +13,7 @@ final class RoomKeys {
 
     // spotless:off
     static final Option<String> ROOMS = Option.group("rooms")
-            .help("Limits for users, and how rooms keep their state; 0 means off. Needs feature level 8.");
+            .help("Limits for users, and how rooms keep their state; 0 means off, unless the key says otherwise. Needs feature level 8.");
     static final Option<Long> CONNECTIONS = ROOMS.number("userConnectionsMax", 0, 0, Limits.USER_LIMIT_MAX)
             .help("Connections of a user on one node, if their token reaches this namespace.");
     static final Option<Long> WRITES = ROOMS.number("userWritesPerSecond", 0, 0, Limits.USER_LIMIT_MAX)
@@ -21,13 +21,13 @@ final class RoomKeys {
     static final Option<Duration> SLOW_MODE = ROOMS.duration("slowMode", ZERO, ZERO, ofMillis(Limits.PAUSE_MS_MAX))
             .help("Least time between two messages of a user in a channel. Moderators are exempt.");
     static final Option<Duration> MARKERS = ROOMS.duration("markerInterval", ZERO, ZERO, ofMillis(Limits.PAUSE_MS_MAX))
-            .help("Least time between two read markers of a user in a channel.");
+            .help("Least time between two read markers of a user in a channel. With 0, a node takes 30 at once, and then one a second.");
     static final Option<Duration> COMPACT_AFTER = ROOMS.duration("compactAfter", ZERO, ZERO, RoomRules.COMPACT_AFTER_MAX)
-            .help("Keeps one read marker per user, and withdrawn reactions and deletions for this long.");
+            .help("For how long withdrawn reactions and deletions stay in the history; 0 means one day.");
     static final Option<Boolean> IN_MEMORY = ROOMS.value("ephemeralInMemory", false, ValueType.FLAG)
             .help("Ephemeral messages bypass the log, and are not ordered with stored ones.");
     static final Option<Boolean> NORMALIZE = ROOMS.value("normalizeReactions", false, ValueType.FLAG)
-            .help("An emoji with and without U+FE0F is one reaction.");
+            .help("Has no effect from feature level 9 on, where `changes` implies it. The cluster id depends on it, so keep it where it is set.");
     static final Option<Boolean> PARTICIPANTS = ROOMS.value("participants", false, ValueType.FLAG)
             .help("Only a room's participants and services may read and write it. Fixed at creation; needs `changes`.");
     // spotless:on

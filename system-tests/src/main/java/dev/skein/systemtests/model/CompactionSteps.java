@@ -18,7 +18,7 @@ record CompactionSteps(Nodes nodes, Model model, MessageSteps messages, GroupSte
 
     void compact(Operation.Compact step) {
         String name = step.namespace();
-        if (!model.namespaces().contains(name) || !model.namespace(name).compacts()) {
+        if (!model.namespaces().contains(name) || !model.namespace(name).hasChanges()) {
             return;
         }
         model.groups().forEach((group, state) -> {

@@ -28,7 +28,7 @@ final class Generator {
     /** Every third seed uses changes, in place of retention by key. */
     private final boolean changes;
 
-    /** Every second one of those replaces read markers. */
+    /** Every second one of those lets room changes, deletions and withdrawn reactions reach their age. */
     private final boolean compacts;
 
     /** Half of each kind have participants, which rule out forgetting channels. */
@@ -204,7 +204,7 @@ final class Generator {
 
     private Operation createNamespace(String name) {
         return new Operation.CreateNamespace(
-                name, random.nextInt(1, 3), policy(), oneIn(3) || restoresLosses, changes, compacts, participants);
+                name, random.nextInt(1, 3), policy(), oneIn(3) || restoresLosses, changes, participants);
     }
 
     private Operation startGroup() {

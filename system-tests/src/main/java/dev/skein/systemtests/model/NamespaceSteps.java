@@ -59,7 +59,7 @@ final class NamespaceSteps {
         RoomOptions rooms = step.participants() ? RoomOptions.none().withParticipants(true) : RoomOptions.none();
         NamespaceSpec spec = NamespaceSpec.builder(step.namespace())
                 .changes(step.changes())
-                .rooms(step.compacts() ? rooms.withCompactAfter(CompactionSteps.NOT_WITHIN_A_TRIAL) : rooms)
+                .rooms(step.changes() ? rooms.withCompactAfter(CompactionSteps.NOT_WITHIN_A_TRIAL) : rooms)
                 .build()
                 .withShards(step.shards())
                 .withHomeRegion(Site.HOME)
@@ -67,7 +67,6 @@ final class NamespaceSteps {
                 .withRetention(retention(step.policy()));
         Calls.change(() -> admin().createNamespace(spec), Reason.ALREADY_EXISTS);
         model.createNamespace(step.namespace(), step.policy(), step.homeOnly(), step.changes());
-        model.namespace(step.namespace()).setCompacts(step.compacts());
         if (step.participants()) {
             model.namespace(step.namespace()).addParticipants();
         }

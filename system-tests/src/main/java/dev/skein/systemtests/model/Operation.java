@@ -148,13 +148,7 @@ sealed interface Operation {
 
     /** Creates a namespace, after deleting any of that name. */
     record CreateNamespace(
-            String namespace,
-            int shards,
-            Policy policy,
-            boolean homeOnly,
-            boolean changes,
-            boolean compacts,
-            boolean participants)
+            String namespace, int shards, Policy policy, boolean homeOnly, boolean changes, boolean participants)
             implements OnNamespace {
         @Override
         public void apply(Trial trial) {

@@ -77,8 +77,7 @@ class ModelIT {
     @Tag("slow")
     void aRestoreToBeforeAResetKeepsTheProgressOfThatTime(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace(
-                        "red", 1, new Policy(0, false, 0, false, false), false, false, false, false),
+                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false, false, false),
                 new Operation.CreateGroup("first", "red", "", GroupModel.Kind.ORDERED, true),
                 new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
                 new Operation.Consume(Site.US, "first", false),
@@ -96,7 +95,7 @@ class ModelIT {
     @Tag("slow")
     void aRestoreKeepsMessagesFromBeforeRetentionByKeyWasSwitchedOn(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false, false),
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false),
                 new Operation.Publish(Site.US, "red:room.1", 4, "y", 0, false),
                 new Operation.SetRetention("red", new Policy(0, false, 0, false, true)),
                 new Operation.Publish(Site.US, "red:room.1", 3, "x", 0, false),
@@ -111,7 +110,7 @@ class ModelIT {
     @Tag("slow")
     void anErasureWaitsForTheReplicaThatResidencyHasJustMovedAway(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false, false),
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false),
                 new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
                 new Operation.Erase(),
                 new Operation.SetResidency("red", true),
@@ -124,7 +123,7 @@ class ModelIT {
     void participantsOutliveTheirChanges(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 2, new Policy(3, false, 0, false, false), true, true, true, true),
+                new Operation.CreateNamespace("red", 2, new Policy(3, false, 0, false, false), true, true, true),
                 byAnn(room, RoomChange.create().withHideHistory(true)),
                 new Operation.Say(Site.US, room, "ann"),
                 byAnn(room, RoomChange.add("bob")),
@@ -155,7 +154,7 @@ class ModelIT {
     void seenByAndWhoReactedFollowTheRoom(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true, true),
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true),
                 byAnn(room, RoomChange.create()),
                 byAnn(room, RoomChange.add("bob")),
                 new Operation.Publish(Site.US, room, 2, "", 0, false),
@@ -177,7 +176,7 @@ class ModelIT {
     void aRoomOutlivesTheCompactionOfItsChanges(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true, true),
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true),
                 new Operation.CreateGroup("first", "red", "", GroupModel.Kind.WEBHOOK, false),
                 byAnn(room, RoomChange.create().withHideHistory(true)),
                 new Operation.Publish(Site.US, room, 2, "", 0, false),

@@ -45,10 +45,8 @@ final class NamespaceImport {
                 LateChanges late = new LateChanges(shard, untilMillis, losses);
                 source.withhold(new WithheldMessages(shard, untilMillis, erased, late, losses));
                 rooms.add(new RestoredRooms(shard, erased, late, losses));
-                if (plan.spec().getRooms().hasCompactAfterMs()) {
-                    source.keepEarlierMarkers();
-                }
                 if (plan.spec().getChanges()) {
+                    source.keepEarlierMarkers();
                     source.countRemovedRevisions();
                 }
                 losses.uncopied.find(shard, late, plan.spec().getChanges());

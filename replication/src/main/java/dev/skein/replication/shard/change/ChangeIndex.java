@@ -77,6 +77,13 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         }
         byte[] row = message.write(new RowWriter()).done();
         rows.keys(message).forEach(key -> writes.put(key, row));
+        if (isListedAsObsolete(label)) {
+            writes.put(rows.obsoleteKey(message.serial()), row);
+        }
+    }
+
+    private boolean isListedAsObsolete(Label label) {
+        return Compaction.becomesObsolete(label) && progress.hasLevel(FeatureLevel.SAFE_DEFAULTS);
     }
 
     /** Whether expired messages are put into gaps, so that pages and unread counts need not step over them. */
@@ -171,6 +178,9 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
     /** Removes the rows of a change, and leaves its target as it is. */
     void drop(ChangeRows rows, Located change) {
         rows.keys(change).forEach(writes::remove);
+        if (isListedAsObsolete(change.label())) {
+            writes.remove(rows.obsoleteKey(change.serial()));
+        }
     }
 
     private Optional<GoneMessage> removeOriginal(ChangeRows rows, long serial) {

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public record ChangeRows(StoreReader state, ChannelHead head) {
     /** Stands in the place of the reaction for edits and appends, which therefore sort first. */
     static final long REVISIONS = 0;
+
+    /** Stands in the place of the target in the list of changes that become obsolete. It sorts after every serial. */
+    private static final long OBSOLETE = -1;
 
     /** Outdated rows that a scan passes before it seeks instead. */
     private static final int SKIPS_BEFORE_SEEK = 16;
@@ -156,6 +160,31 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
             }
         }
         return found;
+    }
+
+    /**
+     * The oldest withdrawals, deletions and room changes, apart from the newest ones. Replicas differ in those from
+     * below feature level 9, so apply must not decide by them.
+     *
+     * @param passed counts the rows that were read
+     */
+    List<Located> obsoleteBeyond(long newest, int max, LongAdder passed) {
+        byte[] first = obsoleteKey(head.firstReadable());
+        long boundary;
+        try (Cursor rows = state.descending(first, obsoleteKey(-1))) {
+            for (long seen = 0; seen < newest; seen++) {
+                passed.increment();
+                if (!rows.next()) {
+                    return List.of();
+                }
+            }
+            boundary = Keys.lastNumber(rows.key());
+        }
+        return list(state.ascending(first, obsoleteKey(boundary)), max);
+    }
+
+    byte[] obsoleteKey(long serial) {
+        return byUser(ByteString.EMPTY, OBSOLETE, 0, serial);
     }
 
     byte[] originalKey(long serial) {

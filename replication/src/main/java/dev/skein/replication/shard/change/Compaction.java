@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Finds the changes that no longer affect the present state of a channel, and drops their rows. The caller puts them
- * into gaps. Each method returns them in serial order, and none unless the namespace compacts. Owned by the apply thread.
+ * into gaps. Each method returns them in serial order, and none in a log from before its namespace compacted. Owned by the apply thread.
  */
 record Compaction(ChangeIndex index) {
 
@@ -40,9 +40,8 @@ record Compaction(ChangeIndex index) {
         }
         Label label = named.get(0).label();
         ChangeRows rows = new ChangeRows(index.writes(), head);
-        return label.kind() == ChangeKind.CHANGE_KIND_UNREACT
-                ? drop(rows, rows.earlier(label, serial + 1, max))
-                : named;
+        return drop(
+                rows, label.kind() == ChangeKind.CHANGE_KIND_UNREACT ? rows.earlier(label, serial + 1, max) : named);
     }
 
     private List<Located> drop(ChangeRows rows, List<Located> changes) {

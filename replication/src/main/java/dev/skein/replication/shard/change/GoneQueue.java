@@ -110,7 +110,7 @@ public final class GoneQueue {
                 gone.getChannelBytes().toByteArray());
     }
 
-    private static GoneMessage read(byte[] key) {
+    static GoneMessage read(byte[] key) {
         return GoneMessage.newBuilder()
                 .setDueMs(Keys.number(key))
                 .setSerial(ByteBuffer.wrap(key).getLong(1 + Long.BYTES))

@@ -66,7 +66,18 @@ public final class Publisher {
         if (verdict instanceof PublishCheck.Refused refused) {
             refuse(refused.error(), reply);
         } else if (verdict instanceof PublishCheck.Passed passed) {
-            limit(passed.publish(), permit, reply);
+            limit(
+                    passed.publish(),
+                    permit,
+                    EarlierSpelling.orAsSent(
+                            permit.section(),
+                            passed.publish(),
+                            reply,
+                            (asSent, second) -> loop.execute(() -> {
+                                if (!closed) {
+                                    limit(asSent, permit, second);
+                                }
+                            })));
         }
     }
 

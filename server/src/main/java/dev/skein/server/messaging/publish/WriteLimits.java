@@ -45,6 +45,14 @@ public final class WriteLimits {
     /** A refused publish stays in the log, so it counts one more check for each such part. The largest one fits. */
     static final int RETRY_CHECK_BYTES = 8 << 10;
 
+    /** Read markers of a user in a channel, unless the namespace has a marker interval. Each reaches every subscriber. */
+    static final int MARKERS_PER_SECOND = 1;
+
+    static final int MARKERS_AT_ONCE = 30;
+
+    /** Users and channels with a bucket for markers. Reached: the bucket that was idle longest is full again. */
+    private static final int MARKER_BUCKETS_MAX = 65_536;
+
     /** All buckets are full again by then. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(30);
 
@@ -59,6 +67,9 @@ public final class WriteLimits {
     private final ShardMap shards;
     private final TimeSource time;
     private final Cache<Key, Buckets> users;
+    private final Cache<Reader, RateBucket> readers;
+
+    private record Reader(String channel, long share) {}
 
     /** A changed rate starts a new bucket. */
     private record Key(String namespace, long share, int perSecond) {}
@@ -87,6 +98,11 @@ public final class WriteLimits {
                 .expireAfterAccess(FORGOTTEN_AFTER)
                 .ticker(Tickers.of(time))
                 .build();
+        this.readers = CacheBuilder.newBuilder()
+                .maximumSize(MARKER_BUCKETS_MAX)
+                .expireAfterAccess(FORGOTTEN_AFTER)
+                .ticker(Tickers.of(time))
+                .build();
     }
 
     /** Counts a publish against its writer's limits. */
@@ -111,7 +127,9 @@ public final class WriteLimits {
                     bucketsOf(namespace, writer.share(), perSecond),
                     SectionRefusals.tooLarge("messages", messages, expected));
         }
-        Error flooding = pauseMillis == 0 && !byParticipant ? null : flooding(namespace, writer.share());
+        boolean marker =
+                writer.isUser() && isMarker(publish.section()) && shards.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+        Error flooding = pauseMillis != 0 || byParticipant || marker ? flooding(namespace, writer.share()) : null;
         if (flooding != null) {
             return new Decision(null, flooding);
         }
@@ -121,6 +139,11 @@ public final class WriteLimits {
             if (waitNanos > 0) {
                 return onlyRetry(publish, buckets, exceeded("writes", namespace, perSecond, waitNanos));
             }
+        }
+        Error tooSoon =
+                marker && pauseMillis == 0 ? takeMarker(publish.section().channel(0), writer.share()) : null;
+        if (tooSoon != null) {
+            return onlyRetry(publish, bucketsOf(namespace, writer.share(), perSecond), tooSoon);
         }
         CheckedPublish marked = writer.isUser() && shards.featureLevel() >= FeatureLevel.CROWDS
                 ? AppendCosts.marked(publish, rooms)
@@ -138,10 +161,10 @@ public final class WriteLimits {
                 && !Authors.user(MessageFields.decode(section.message(0))).isEmpty();
     }
 
-    /** Counts a refusal for slow mode or by a room, which has cost an entry in the log. */
+    /** Counts a refusal for slow mode, by a room or of a read marker, which has cost an entry in the log. */
     void answered(CheckedPublish publish, long share, PublishOutcome outcome) {
         if (outcome instanceof PublishOutcome.Refused refused
-                && OF_SHARD.contains(refused.error().getReason())) {
+                && (OF_SHARD.contains(refused.error().getReason()) || isMarkerWithoutTarget(publish, refused))) {
             String namespace = publish.shard().namespace();
             int perSecond = shards.rooms(namespace).getUserWritesPerSecond();
             RateBucket checks = bucketsOf(namespace, share, perSecond).retryChecks;
@@ -175,6 +198,27 @@ public final class WriteLimits {
                 refusal.getReason() != Reason.REASON_QUOTA_EXCEEDED
                         ? exceeded("refused writes", publish.shard().namespace(), RETRY_CHECKS_PER_SECOND, waitNanos)
                         : refusal);
+    }
+
+    /** Returns the refusal if the user's bucket for the channel is empty. Clients wait as they do for an interval. */
+    private @Nullable Error takeMarker(String channel, long share) {
+        long burstNanos = TimeUnit.SECONDS.toNanos(MARKERS_AT_ONCE - 1) / MARKERS_PER_SECOND;
+        RateBucket bucket = readers.asMap()
+                .computeIfAbsent(
+                        new Reader(channel, share),
+                        _ -> new RateBucket(MARKERS_PER_SECOND, burstNanos, time.nanoTime()));
+        long waitNanos = take(bucket, 1, MARKERS_PER_SECOND);
+        if (waitNanos == 0) {
+            return null;
+        }
+        String expected = "at most " + MARKERS_AT_ONCE + " at once, and then " + MARKERS_PER_SECOND + " a second";
+        return withWait(
+                Errors.of(Reason.REASON_SLOW_MODE, Checks.text("read markers of this user", "too many", expected)),
+                waitNanos);
+    }
+
+    private static boolean isMarkerWithoutTarget(CheckedPublish publish, PublishOutcome.Refused refused) {
+        return refused.error().getReason() == Reason.REASON_TARGET_NOT_FOUND && isMarker(publish.section());
     }
 
     private static boolean isMarker(SectionView section) {
@@ -221,9 +265,7 @@ public final class WriteLimits {
             return 0;
         }
         if (MessageFields.hasChange(section, 0)) {
-            return ChangeKinds.isMarker(MessageFields.decode(section.message(0)).getChange())
-                    ? rooms.getMarkerIntervalMs()
-                    : 0;
+            return isMarker(section) ? rooms.getMarkerIntervalMs() : 0;
         }
         long longest = 0;
         for (int part = 0; part < section.parts(); part++) {
@@ -239,8 +281,13 @@ public final class WriteLimits {
 
     private static Error exceeded(String what, String namespace, int perSecond, long waitNanos) {
         String expected = "at most " + perSecond + " a second in namespace " + namespace;
-        return Errors.of(Reason.REASON_QUOTA_EXCEEDED, Checks.text(what + " of this user", "too many", expected))
-                .toBuilder()
+        return withWait(
+                Errors.of(Reason.REASON_QUOTA_EXCEEDED, Checks.text(what + " of this user", "too many", expected)),
+                waitNanos);
+    }
+
+    private static Error withWait(Error refusal, long waitNanos) {
+        return refusal.toBuilder()
                 .setRetryAfterMs((int) (1 + TimeUnit.NANOSECONDS.toMillis(waitNanos)))
                 .build();
     }

@@ -113,13 +113,18 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
             Checks.check(request.getAfter() >= 0, "after", request.getAfter(), "the `next` of a page");
             Change spelled = EmojiSpelling.asStored(
                     Change.newBuilder().setReaction(request.getReaction()).build(), shards.rooms(facts.name()));
-            return read(
-                            room,
-                            query(room, request.getUser())
-                                    .setReactions(request.toBuilder()
-                                            .setChannel(room.name().full())
-                                            .setReaction(spelled.getReaction())
-                                            .setLimit(limit(request.getLimit(), PAGE_DEFAULT, limitMax))))
+            ListReactionsRequest asSent = request.toBuilder()
+                    .setChannel(room.name().full())
+                    .setLimit(limit(request.getLimit(), PAGE_DEFAULT, limitMax))
+                    .build();
+            // Only a reaction from before the namespace normalised emoji can have another spelling than the normal one.
+            return read(room, query(room, request.getUser()).setReactions(asSent))
+                    .thenCompose(found -> found.getReactions().equals(ListReactionsResponse.getDefaultInstance())
+                                    && !spelled.getReaction().equals(asSent.getReaction())
+                            ? read(
+                                    room,
+                                    query(room, request.getUser()).setReactions(asSent.toBuilder().setReaction(spelled.getReaction())))
+                            : CompletableFuture.completedFuture(found))
                     .thenApply(ReadRoomsResponse::getReactions);
         });
     }

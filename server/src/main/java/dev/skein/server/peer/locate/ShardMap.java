@@ -19,6 +19,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.DeadLetterChannels;
+import dev.skein.replication.control.RoomRules;
 import dev.skein.server.peer.locate.NamespaceFacts.Placement;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.Errors;
@@ -78,7 +79,11 @@ public final class ShardMap {
                 restoring.put(name, facts(each, state.getFeatureLevel()));
             } else {
                 namespaces.put(name, facts(each, state.getFeatureLevel()));
-                specs.put(name, each.getSpec());
+                specs.put(
+                        name,
+                        each.getSpec().toBuilder()
+                                .setRooms(RoomRules.inForce(each.getSpec(), state.getFeatureLevel()))
+                                .build());
             }
         }
         // In order, so that whoever goes through them does the same in every run.
@@ -124,7 +129,7 @@ public final class ShardMap {
                 .getEdge();
     }
 
-    /** A namespace's room options; all are off if it does not exist. */
+    /** A namespace's room options in force; all are off if it does not exist. */
     public RoomOptions rooms(String namespace) {
         Snapshot snapshot = now;
         NamespaceSpec spec = snapshot.specs.get(namespace);

@@ -117,6 +117,9 @@ public final class ChannelModel {
         readable.values().removeIf(item -> policy.ageHours() > 0 && hour - item.hour() >= policy.ageHours());
         while (policy.messages() > 0
                 && readable.values().stream()
+                        .skip(1)
+                        .anyMatch(item -> item.change().isEmpty())
+                && readable.values().stream()
                                 .skip(1)
                                 .filter(item -> policy.asBytes()
                                         ? item.hasPayload()

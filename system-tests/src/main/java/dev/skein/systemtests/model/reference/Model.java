@@ -153,7 +153,7 @@ public final class Model {
     }
 
     public void publish(String channel, long serial, Item item) {
-        if (item.is(Change.Kind.READ) && namespace(namespaceOf(channel)).compacts) {
+        if (item.is(Change.Kind.READ)) {
             channel(channel).replaceMarkers(item.user());
         }
         channel(channel).append(serial, item, namespace(namespaceOf(channel)).policy());

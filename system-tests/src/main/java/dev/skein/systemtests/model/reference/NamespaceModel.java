@@ -18,7 +18,6 @@ public final class NamespaceModel {
 
     boolean homeOnly;
     boolean changes;
-    boolean compacts;
     boolean participants;
 
     NamespaceModel(Collection<String> names) {
@@ -39,13 +38,8 @@ public final class NamespaceModel {
         return hasForgotten;
     }
 
-    /** Sets whether a read marker replaces its user's earlier ones. */
-    public void setCompacts(boolean on) {
-        compacts = on;
-    }
-
-    public boolean compacts() {
-        return compacts;
+    public boolean hasChanges() {
+        return changes;
     }
 
     /** Removes every change that compaction can remove. All groups must be done with them. */
@@ -79,7 +73,6 @@ public final class NamespaceModel {
         NamespaceModel newest = newestFirst.get(0);
         homeOnly = newest.homeOnly;
         changes = newest.changes;
-        compacts = newest.compacts;
         policy = policy.looser(newestFirst.getLast().policy);
     }
 
@@ -96,7 +89,6 @@ public final class NamespaceModel {
         copy.hasForgotten = hasForgotten;
         copy.homeOnly = homeOnly;
         copy.changes = changes;
-        copy.compacts = compacts;
         copy.participants = participants;
         return copy;
     }
