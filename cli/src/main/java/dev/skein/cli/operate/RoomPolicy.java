@@ -37,13 +37,13 @@ final class RoomPolicy {
     @Option(
             names = "--marker-interval",
             paramLabel = "DURATION",
-            description = "Least time between a user's read markers in a channel; 0: off.")
+            description = "Least time between a user's read markers in a channel; 0: 30 at once, then one a second.")
     private @Nullable String markerInterval;
 
     @Option(
             names = "--compact-after",
             paramLabel = "DURATION",
-            description = "Keep one read marker per user, and withdrawn reactions and deletions this long; 0: off.")
+            description = "Keep withdrawn reactions and deletions this long; 0: one day.")
     private @Nullable String compactAfter;
 
     @Option(
@@ -52,13 +52,6 @@ final class RoomPolicy {
             paramLabel = "true|false",
             description = "Whether ephemeral messages bypass the log.")
     private @Nullable Boolean inMemory;
-
-    @Option(
-            names = "--normalize-reactions",
-            arity = "1",
-            paramLabel = "true|false",
-            description = "Whether an emoji with and without U+FE0F is one reaction.")
-    private @Nullable Boolean normalize;
 
     @Option(
             names = "--participants",
@@ -86,8 +79,7 @@ final class RoomPolicy {
             rooms = rooms.withCompactAfter(Durations.parseLimit("--compact-after", compactAfter));
         }
         rooms = participants ? rooms.withParticipants(true) : rooms;
-        rooms = inMemory == null ? rooms : rooms.withEphemeralInMemory(inMemory);
-        return normalize == null ? rooms : rooms.withNormalizeReactions(normalize);
+        return inMemory == null ? rooms : rooms.withEphemeralInMemory(inMemory);
     }
 
     private static RoomOptions withSlowMode(RoomOptions rooms, String given, String prefix) {
@@ -125,8 +117,6 @@ final class RoomPolicy {
                 rooms.compactAfter().orElse(Duration.ZERO).toMillis(),
                 "ephemeralInMemory",
                 rooms.ephemeralInMemory().orElse(false),
-                "normalizeReactions",
-                rooms.normalizeReactions().orElse(false),
                 "participants",
                 rooms.participants().orElse(false));
     }

@@ -22,8 +22,7 @@ public enum Preset {
                 .withSlowMode(Duration.ofMillis(rooms.getSlowModeMs()))
                 .withMarkerInterval(Duration.ofMillis(rooms.getMarkerIntervalMs()))
                 .withCompactAfter(Duration.ofMillis(rooms.getCompactAfterMs()))
-                .withEphemeralInMemory(rooms.getEphemeralInMemory())
-                .withNormalizeReactions(rooms.getNormalizeReactions());
+                .withEphemeralInMemory(rooms.getEphemeralInMemory());
     }
 
     /** The size of the largest message. */

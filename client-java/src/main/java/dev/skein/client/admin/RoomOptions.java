@@ -19,9 +19,8 @@ import java.util.function.Consumer;
  * @param slowModeByChannel replaces that for single channels, named without the namespace
  * @param slowModeResets in a change: channels that return to the slow mode of the namespace
  * @param markerInterval least time between two read markers of a user in a channel
- * @param compactAfter keeps one read marker per user, and withdrawn reactions and deletions for this long
+ * @param compactAfter for how long withdrawn reactions and deletions stay; zero means one day
  * @param ephemeralInMemory ephemeral messages from gateways and the server API bypass the log
- * @param normalizeReactions an emoji with and without U+FE0F is one reaction
  * @param participants only a room's participants and services may read and write it; fixed at creation
  */
 public record RoomOptions(
@@ -33,7 +32,6 @@ public record RoomOptions(
         Optional<Duration> markerInterval,
         Optional<Duration> compactAfter,
         Optional<Boolean> ephemeralInMemory,
-        Optional<Boolean> normalizeReactions,
         Optional<Boolean> participants) {
 
     public RoomOptions {
@@ -49,7 +47,6 @@ public record RoomOptions(
                 Optional.empty(),
                 Map.of(),
                 Set.of(),
-                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -102,11 +99,6 @@ public record RoomOptions(
         return with(copy -> copy.ephemeralInMemory = Optional.of(value));
     }
 
-    /** With normalised reactions, or not. */
-    public RoomOptions withNormalizeReactions(boolean value) {
-        return with(copy -> copy.normalizeReactions = Optional.of(value));
-    }
-
     /** With rooms that have participants, or not. */
     public RoomOptions withParticipants(boolean value) {
         return with(copy -> copy.participants = Optional.of(value));
@@ -125,7 +117,6 @@ public record RoomOptions(
             copy.markerInterval = later.markerInterval.or(this::markerInterval);
             copy.compactAfter = later.compactAfter.or(this::compactAfter);
             copy.ephemeralInMemory = later.ephemeralInMemory.or(this::ephemeralInMemory);
-            copy.normalizeReactions = later.normalizeReactions.or(this::normalizeReactions);
             copy.participants = later.participants.or(this::participants);
         });
     }
@@ -142,7 +133,6 @@ public record RoomOptions(
                 copy.markerInterval,
                 copy.compactAfter,
                 copy.ephemeralInMemory,
-                copy.normalizeReactions,
                 copy.participants);
     }
 
@@ -155,7 +145,6 @@ public record RoomOptions(
         Optional<Duration> markerInterval;
         Optional<Duration> compactAfter;
         Optional<Boolean> ephemeralInMemory;
-        Optional<Boolean> normalizeReactions;
         Optional<Boolean> participants;
 
         Copy(RoomOptions of) {
@@ -167,7 +156,6 @@ public record RoomOptions(
             markerInterval = of.markerInterval;
             compactAfter = of.compactAfter;
             ephemeralInMemory = of.ephemeralInMemory;
-            normalizeReactions = of.normalizeReactions;
             participants = of.participants;
         }
     }

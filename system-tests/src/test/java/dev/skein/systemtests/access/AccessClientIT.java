@@ -288,7 +288,7 @@ class AccessClientIT {
 
         cli("namespaces", "create", "older", "--shards", "1");
         assertEquals(
-                "JSON true 0 1000 false",
+                "JSON true 0 1000 true",
                 describe(
                         cli("namespaces", "update", "older", "--preset", "chat").at("/namespaces/0")));
     }
@@ -317,7 +317,7 @@ class AccessClientIT {
                         "/changes",
                         "/rooms/slowModeMs",
                         "/rooms/markerIntervalMs",
-                        "/rooms/normalizeReactions")
+                        "/rooms/ephemeralInMemory")
                 .map(pointer -> namespace.at(pointer).asText())
                 .collect(Collectors.joining(" "));
     }

@@ -40,6 +40,9 @@ final class LateChanges {
     /** By room, each setting that was set, with its last value. */
     private final Map<String, RoomChange> settings = new HashMap<>();
 
+    /** By room, the author and time of the last of those descriptions. */
+    private final Map<String, RoomRecord> describers = new HashMap<>();
+
     private final Set<String> created = new HashSet<>();
     private final Set<Participant> participants = new HashSet<>();
 
@@ -67,6 +70,7 @@ final class LateChanges {
                     MessageBody body = MessageBody.parseFrom(run.getBodies(i));
                     if (run.getTimeMs() <= untilMillis) {
                         add(run.getChannel(), run.getFirstSerial() + i, body);
+                        noteDescriber(run.getChannel(), body, run.getTimeMs());
                     } else if (body.getChange().getKind() == ChangeKind.CHANGE_KIND_DELETE
                             && !body.getChange().getEvenIfGone()) {
                         deletedAfterwards.add(
@@ -117,7 +121,10 @@ final class LateChanges {
         if (set == null || isIncomplete(channel)) {
             return room;
         }
+        RoomRecord describer = set.hasDescription() ? describers.getOrDefault(channel, room) : room;
         return room.toBuilder()
+                .setDescribedBy(describer.getDescribedBy())
+                .setDescribedMs(describer.getDescribedMs())
                 .setOpen(set.hasOpen() ? set.getOpen() : room.getOpen())
                 .setHideHistory(set.hasHideHistory() ? set.getHideHistory() : room.getHideHistory())
                 .setDescription(set.hasDescription() ? set.getDescription() : room.getDescription())
@@ -177,6 +184,20 @@ final class LateChanges {
             cleared.put(new Reaction(channel, change.getTarget(), change.getReaction()), serial);
         } else if (ChangeKinds.isOfRoom(change)) {
             addRoomChange(channel, body);
+        }
+    }
+
+    private void noteDescriber(String channel, MessageBody body, long timeMillis) {
+        RoomChange change = body.getChange().getRoom();
+        if (!change.getDescription().isEmpty()) {
+            describers.put(
+                    channel,
+                    RoomRecord.newBuilder()
+                            .setDescribedBy(Authors.user(body))
+                            .setDescribedMs(timeMillis)
+                            .build());
+        } else if (change.hasDescription() || change.getAction() == RoomAction.ROOM_ACTION_CREATE) {
+            describers.put(channel, RoomRecord.getDefaultInstance());
         }
     }
 

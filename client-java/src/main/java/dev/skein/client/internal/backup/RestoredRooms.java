@@ -3,6 +3,7 @@ package dev.skein.client.internal.backup;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ParticipantRecord;
+import dev.skein.proto.replication.v1.RoomRecord;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -60,6 +61,16 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
                 target);
     }
 
+    private RoomRecord withoutErasedDescription(RoomRecord room) {
+        return erased.isErased(room.getDescribedBy(), room.getDescribedMs(), room.getDescribedMs())
+                ? room.toBuilder()
+                        .clearDescription()
+                        .clearDescribedBy()
+                        .clearDescribedMs()
+                        .build()
+                : room;
+    }
+
     /** The file reflects the erasures before this time. A forced recovery may have lost any since the user joined. */
     private static long sinceMillis(ShardFile file, ParticipantRecord participant) {
         return file.followsRecovery() && participant.getJoinedMs() != 0
@@ -83,7 +94,7 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
             Consumer<ChannelState> target) {
         ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
         if (channel.hasRoom() && rooms.test(channel.getChannel())) {
-            part.setRoom(late.withSettings(channel.getChannel(), channel.getRoom()));
+            part.setRoom(withoutErasedDescription(late.withSettings(channel.getChannel(), channel.getRoom())));
         }
         channel.getParticipantsList().stream()
                 .flatMap(each -> participants.apply(channel.getChannel(), each).stream())

@@ -25,7 +25,6 @@ final class RoomValues {
         rooms.markerInterval().map(Duration::toMillis).ifPresent(wire::setMarkerIntervalMs);
         rooms.compactAfter().map(Duration::toMillis).ifPresent(wire::setCompactAfterMs);
         rooms.ephemeralInMemory().ifPresent(wire::setEphemeralInMemory);
-        rooms.normalizeReactions().ifPresent(wire::setNormalizeReactions);
         rooms.participants().ifPresent(wire::setParticipants);
         return wire.build();
     }
@@ -40,7 +39,6 @@ final class RoomValues {
                 ifSet(wire.hasMarkerIntervalMs(), Duration.ofMillis(wire.getMarkerIntervalMs())),
                 ifSet(wire.hasCompactAfterMs(), Duration.ofMillis(wire.getCompactAfterMs())),
                 ifSet(wire.hasEphemeralInMemory(), wire.getEphemeralInMemory()),
-                ifSet(wire.hasNormalizeReactions(), wire.getNormalizeReactions()),
                 ifSet(wire.hasParticipants(), wire.getParticipants()));
     }
 
