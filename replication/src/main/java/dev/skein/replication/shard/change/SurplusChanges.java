@@ -63,7 +63,7 @@ public final class SurplusChanges {
                 suspects.addLast(head.channel());
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private void readQueue(StoreReader view, Progress progress) {

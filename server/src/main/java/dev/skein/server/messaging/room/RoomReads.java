@@ -123,7 +123,8 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
                                     && !spelled.getReaction().equals(asSent.getReaction())
                             ? read(
                                     room,
-                                    query(room, request.getUser()).setReactions(asSent.toBuilder().setReaction(spelled.getReaction())))
+                                    query(room, request.getUser())
+                                            .setReactions(asSent.toBuilder().setReaction(spelled.getReaction())))
                             : CompletableFuture.completedFuture(found))
                     .thenApply(ReadRoomsResponse::getReactions);
         });
