@@ -5,6 +5,7 @@ import dev.skein.proto.admin.v1.CheckStopResponse;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.replication.control.Placement;
+import dev.skein.replication.control.Topology;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -76,11 +77,18 @@ record RestartSafety(Snapshot snapshot, String controlGroup) {
             return Optional.of(new Risk(
                     group.label + " would keep " + left.size() + " of its " + voters.size() + " voters"
                             + (unfit.isEmpty() ? "" : " (down, draining or lagging: " + String.join(", ", unfit) + ")"),
-                    Math.max(voters.size(), group.placement.getVotersCount()) < REPLICATED_VOTERS_MIN));
+                    Math.max(voters.size(), votersToCome(group)) < REPLICATED_VOTERS_MIN));
         }
         return left.stream().anyMatch(other -> snapshot.isWhole(group.name, other))
                 ? Optional.empty()
                 : Optional.of(new Risk(group.label + " would keep no voter that has all its messages", false));
+    }
+
+    /** The control group gives nodes a vote a few seconds after they have joined. */
+    private int votersToCome(Group group) {
+        return group.name.equals(controlGroup)
+                ? Topology.staying(snapshot.control()).size()
+                : group.placement.getVotersCount();
     }
 
     private boolean isDraining(String node) {
