@@ -1,12 +1,15 @@
 package dev.skein.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.server.testing.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +25,8 @@ class OpenGatewayIT {
     static void start(@TempDir Path directory) {
         nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us")
                 .withUniqueNames()
-                .withNodeOptions("  edge: {listen: '127.0.0.1:0', advertised: 'https://chat.example/live'}\n")
+                .withNodeOptions(
+                        "  access: none\n  edge: {listen: '127.0.0.1:0', advertised: 'https://chat.example/live'}\n")
                 .startAll();
     }
 
@@ -44,6 +48,14 @@ class OpenGatewayIT {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         try (AccessProbe request = new AccessProbe.Http(port, target, List.of("Host: " + host), "")) {
             assertEquals(status, request.await("HTTP/1.1 (\\d{3})").group(1));
+        }
+    }
+
+    @Test
+    void itCallsNoClientAGuestBecauseTheNextNodeMayReadItsToken() {
+        try (EdgeClient client = new EdgeClient(nodes.getFirst().edgeAddress().orElseThrow())) {
+            JsonNode reply = client.ask("connect", "{\"name\":\"skein-js\",\"token\":\"unread\"}");
+            assertFalse(reply.required("connect").has("skein"), reply::toString);
         }
     }
 }

@@ -531,7 +531,10 @@ public final class EdgeSession implements Live {
         if (request.getName().equals("skein-js")) {
             client.useExtensions();
             // It must not send one user's outbox as another. Other SDKs get only the fields of their protocol.
-            result.getSkeinBuilder().setUser(credential.user());
+            // An open node reads no token. A client that it called a guest would close at a node that does.
+            if (parts.access().isPresent()) {
+                result.getSkeinBuilder().setUser(credential.user());
+            }
             // By this it tells a slow link from a silent node.
             result.setNode(parts.node());
         }
