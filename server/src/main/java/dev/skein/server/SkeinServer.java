@@ -105,6 +105,7 @@ public final class SkeinServer implements AutoCloseable {
     private final Draining draining;
     private final WebhookHost webhooks;
     private final Shedder shedder;
+    private final HookReporter hooks;
     private final Optional<String> metricsAddress;
     private final Optional<String> edgeAddress;
 
@@ -259,7 +260,8 @@ public final class SkeinServer implements AutoCloseable {
                 throw failed.join();
             }
             ClientAccess.checkRequirement(config.node(), replication.control());
-            new HookReporter(config.node(), replication, peers, control).start(house);
+            hooks = new HookReporter(config.node(), replication, peers, control);
+            hooks.start(house);
             cleanup.add(GrpcPort.client(
                     config.node(), listen.apply(config.node().clientListen()), forClients, loops, port -> {
                         transport.protectClientPort(port);
@@ -319,6 +321,11 @@ public final class SkeinServer implements AutoCloseable {
     /** Everything that is measured. */
     public MetricRegistry metrics() {
         return metrics;
+    }
+
+    /** For development: hooks of earlier starts are not required any more. Blocks until that is committed. */
+    public void requireOnlyOwnHooks() {
+        hooks.removeOthers().join();
     }
 
     /** Completes if the node must stop, with the reason: the cluster refuses it. */

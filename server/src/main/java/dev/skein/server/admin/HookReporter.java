@@ -4,6 +4,9 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.HookReportsGrpc;
 import dev.skein.proto.admin.v1.ReportHooksRequest;
+import dev.skein.proto.admin.v1.RequiredHook;
+import dev.skein.proto.replication.v1.ChangeHooks;
+import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlRecovery;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
@@ -41,6 +44,7 @@ public final class HookReporter {
     private final NodeConfig node;
     private final Replication replication;
     private final PeerCalls peers;
+    private final ControlPlane control;
     private final PeerCall<?> report;
 
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
@@ -55,6 +59,7 @@ public final class HookReporter {
         this.node = node;
         this.replication = replication;
         this.peers = peers;
+        this.control = control;
         ReportHooksRequest request =
                 ReportHooksRequest.newBuilder().addAllHooks(node.channelHooks()).build();
         this.report = PeerCall.write(TIMEOUT, peer -> peer.call(HookReportsGrpc.getReportHooksMethod(), request))
@@ -73,6 +78,17 @@ public final class HookReporter {
                     .completeOnTimeout(null, START_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
         }
+    }
+
+    /** Ends the requirement of every hook that this storage node lacks. */
+    public CompletableFuture<Void> removeOthers() {
+        List<RequiredHook> others = replication.control().getHooksList().stream()
+                .filter(hook -> !node.channelHooks().contains(hook))
+                .toList();
+        return others.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : control.propose(ControlCommand.newBuilder()
+                        .setChangeHooks(ChangeHooks.newBuilder().addAllRemoved(others)));
     }
 
     private synchronized CompletableFuture<?> reportIfDue() {

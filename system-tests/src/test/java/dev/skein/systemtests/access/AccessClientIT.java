@@ -64,6 +64,7 @@ class AccessClientIT {
 
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
     private static final Issuer ISSUER = new Issuer("a secret of 32 bytes, shared....");
+    private static final Issuer SERVICES = new Issuer("the secret of services, 32 bytes");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
@@ -75,10 +76,12 @@ class AccessClientIT {
     static void start() throws IOException {
         Path root = Files.writeString(directory.resolve("root"), ROOT);
         Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
+        Path services = Files.writeString(directory.resolve("services"), SERVICES.jwks());
         nodes = new TestNodes(directory, "[{name: default, shards: 2}]", "us", "eu", "ap")
                 .withNodeOptions("  access: " + "{rootKey: \""
                         + root + "\", tokens: {jwks: \"" + jwks + "\", audience: " + Issuer.AUDIENCE
-                        + ", lifetimeMax: 1h}}")
+                        + ", lifetimeMax: 1h}, issuers: [{jwks: \"" + services + "\", audience: " + Issuer.AUDIENCE
+                        + ", holders: services}]}")
                 .start();
     }
 
@@ -131,7 +134,7 @@ class AccessClientIT {
         cli("groups", "create", name, "--channels", name);
         try (SkeinClient client = client(() -> {
             asked.incrementAndGet();
-            return Credential.token(token(6));
+            return Credential.token(SERVICES.token("worker", 6));
         })) {
             publish(client, name);
             Queue<Delivery> deliveries = new ConcurrentLinkedQueue<>();

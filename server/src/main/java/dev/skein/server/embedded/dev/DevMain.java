@@ -188,9 +188,7 @@ public final class DevMain implements Callable<Integer> {
     private int runIn(Path directory, DevNode node, Runnable afterSignal) {
         SkeinConfig config = node.config(directory, webhookAllow, hooks, hosts, tokenHolders);
         Consumer<SkeinServer> onReady = server -> {
-            if (data != null) {
-                DevHooks.retain(config.node().channelHooks(), shown(node.client()), node.tokenSecret());
-            }
+            server.requireOnlyOwnHooks();
             announce(node, directory);
         };
         ExitCode ended = new ForegroundNode(err(), onReady, afterSignal).run(config, this::bound);

@@ -45,7 +45,7 @@ class DevNodeIT {
 
             server = SkeinServer.start(
                     new DevNode(node.port(), Optional.empty()).config(data, List.of(), Map.of(), List.of(), "users"));
-            DevHooks.retain(List.of(), node.client(), Optional.empty());
+            server.requireOnlyOwnHooks();
 
             assertEquals(0, requiredHooks(open));
         } finally {
