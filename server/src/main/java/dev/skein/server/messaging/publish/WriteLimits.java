@@ -17,7 +17,6 @@ import dev.skein.server.access.RateBucket;
 import dev.skein.server.access.Writer;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.Tickers;
-import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -111,7 +110,7 @@ public final class WriteLimits {
         boolean byParticipant = writer.share() != Caller.SERVICE_SHARE
                 && shards.rooms(namespace).getParticipants();
         boolean needsRole = byParticipant
-                || (shards.rooms(namespace).getParticipants() && isRoomChangeWithAuthor(checked.section()));
+                || (shards.rooms(namespace).getParticipants() && isRoomChangeForUser(checked.section()));
         CheckedPublish publish =
                 needsRole ? checked.with(PublishSection.newBuilder().setByUser(true)) : checked;
         RoomOptions rooms = writer.isUser() ? shards.rooms(namespace) : RoomOptions.getDefaultInstance();
@@ -155,10 +154,10 @@ public final class WriteLimits {
                 null);
     }
 
-    /** A service that names the author of a room change acts with that user's role. */
-    private static boolean isRoomChangeWithAuthor(SectionView section) {
+    /** A service that names a user for a room change acts with their role. An SDK connection names none. */
+    private static boolean isRoomChangeForUser(SectionView section) {
         return RoomTable.isRoomChange(section)
-                && !Authors.user(MessageFields.decode(section.message(0))).isEmpty();
+                && !MessageFields.decode(section.message(0)).getUser().isEmpty();
     }
 
     /** Counts a refusal for slow mode, by a room or of a read marker, which has cost an entry in the log. */
