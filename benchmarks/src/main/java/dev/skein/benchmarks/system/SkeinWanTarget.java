@@ -7,6 +7,7 @@ import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.harness.TargetPlan;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.NamespacePlan;
+import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.Progress;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Skein in three regions with five voters per shard, behind the WAN emulator with its profile {@code global}. */
+/** Skein in three regions with five voters per shard and compression, behind the WAN profile {@code global}. */
 record SkeinWanTarget(String name, SkeinJvm jvm) implements Target {
 
     /** The only ones that it is for. */
@@ -72,6 +73,7 @@ record SkeinWanTarget(String name, SkeinJvm jvm) implements Target {
         NamespacePlan namespace =
                 new NamespacePlan(SkeinTarget.NAMESPACE, plan.shards(), "REGION", REGIONS.get(0), more);
         return ClusterPlan.of(REGIONS, plan.nodes() / REGIONS.size(), "global", plan.shards())
-                .withNamespaces(List.of(namespace));
+                .withNamespaces(List.of(namespace))
+                .withLaunch(NodeLaunch.small().withNodeSettings(Map.of("compression", "zstd")));
     }
 }
