@@ -177,6 +177,23 @@ final class RoomStateTest {
     }
 
     @Test
+    void editsOfTheNewestMessageDoNotEscapeALimitByBytes() throws IOException {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(1_000)));
+        room.send(message("eve", "first"));
+        TestShard copy = shard.copy();
+        String text = "x".repeat(20_000);
+        for (int i = 0; i < 100; i++) {
+            room.send(change("eve", "edit", 1, text));
+            room.cleanUp();
+        }
+
+        int kept = room.commands.texts().size();
+        assertTrue(kept <= 16, kept + " messages");
+        assertEquals(List.of("1@101 " + text), folded(shard, "eve"));
+        room.assertFollowedBy(copy);
+    }
+
+    @Test
     void expiredMessagesFromBelowLevelSevenAreNotUnread() {
         ChangingShard old = new ChangingShard(1, false, FeatureLevel.CONSUMER_GROUPS);
         old.sendAll(List.of(message("ann", "kept"), message("bob", "own")));

@@ -17,6 +17,7 @@ import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.channel.LimitRules;
 import dev.skein.replication.shard.channel.ReadableMessages;
 import dev.skein.replication.shard.channel.RemovalCause;
 import dev.skein.replication.shard.channel.RemovalListener;
@@ -115,7 +116,8 @@ public final class ChangeApplier implements RemovalListener {
     private void dropReplaced(ChannelHead head, Located message, Change change) {
         Label label = message.label();
         if (label.kind() == ChangeKind.CHANGE_KIND_EDIT) {
-            List<Located> replaced = index.dropFullRevisions(new ChangeRows(writes, head), label.target());
+            boolean tooLarge = new LimitRules(writes, progress.policy).isOvergrown(head);
+            List<Located> replaced = index.dropFullRevisions(new ChangeRows(writes, head), label.target(), tooLarge);
             deleted.add(new Deleted(head.channel(), replaced, RemovalCause.REPLACED_BY_EDIT));
         } else if (label.kind() == ChangeKind.CHANGE_KIND_READ) {
             List<Located> replaced = compaction.dropMarkers(head, message);

@@ -162,10 +162,10 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         }
     }
 
-    /** Drops and returns a readable message's edits and appends, if they are at their limit. */
-    List<Located> dropFullRevisions(ChangeRows rows, long serial) {
+    /** Drops and returns a readable message's edits and appends, if they are at their limit or too large. */
+    List<Located> dropFullRevisions(ChangeRows rows, long serial, boolean tooLarge) {
         Original target = rows.original(serial);
-        if (target == null || target.revisions < Limits.REVISIONS_MAX) {
+        if (target == null || (target.revisions < Limits.REVISIONS_MAX && !tooLarge)) {
             return List.of();
         }
         List<Located> revisions = rows.revisions(serial, 0);

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.channel.ReadableMessages.Stretch;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
  * earlier level, a restore, a new policy or a large deletion. Changes count only as bytes, and read markers not at all.
  * From level 8 on, neither do reactions and deletions. From level 9 on, an append counts only its text, and the newest
- * message stays whatever its edits and appends weigh.
+ * message stays; see {@link #isOvergrown}.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
 
@@ -42,6 +43,14 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
         }
         Tally left = without(head, oldest.firstSerial(), oldest.lastSerial(), Long.MAX_VALUE);
         return limits.isReached(left.messages(), left.bytes()) && (left.messages() > 0 || !countsAppendedText());
+    }
+
+    /** Whether the newest message alone, with its edits and appends, is far over the limit by bytes. */
+    public boolean isOvergrown(ChannelHead head) {
+        Tally counted = tally(head);
+        return countsAppendedText()
+                && counted.messages() == 1
+                && counted.bytes() - limits.bytesMax() > Limits.APPENDED_BYTES_MAX;
     }
 
     /** Whether {@link #count} has work. */
