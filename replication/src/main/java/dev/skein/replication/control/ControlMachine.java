@@ -95,10 +95,10 @@ public final class ControlMachine {
     }
 
     /** Keeps what access control derives from keys, namespaces and groups in step with them. */
-    private static void updateAccess(ControlState.Builder next, ControlCommand command) throws Refusal {
+    private void updateAccess(ControlState.Builder next, ControlCommand command) throws Refusal {
         boolean widens = command.hasCreateNamespace() || command.hasRaiseFeatureLevel();
         if (widens || command.hasCreateKey()) {
-            KeyBindings.bindAll(next);
+            KeyBindings.bindAll(next, FeatureGate.level(state) < FeatureLevel.SAFE_DEFAULTS);
         }
         if (widens || command.hasCreateGroup() || command.hasChangeGroup()) {
             DeadLetterChannels.closeAll(next);

@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
  */
 public record KeyBindings(Map<String, Long> origins) {
 
+    /** The origin of no namespace. */
+    private static final long GONE = -1;
+
     public static KeyBindings of(ControlStateOrBuilder state) {
         return new KeyBindings(state.getNamespacesList().stream()
                 .collect(Collectors.toUnmodifiableMap(each -> each.getSpec().getName(), KeyBindings::origin)));
@@ -34,8 +37,13 @@ public record KeyBindings(Map<String, Long> origins) {
         return remaining.build();
     }
 
-    /** Gives each namespace its origin, and binds the capabilities that can be. Changes nothing below level 9. */
-    static void bindAll(ControlState.Builder next) {
+    /**
+     * Gives each namespace its origin, and binds the capabilities that can be. Changes nothing below level 9.
+     *
+     * @param upgrading whether the keys are from below that level. A capability without a namespace then ends, because
+     *     nothing shows whether its namespace is still to come or was deleted
+     */
+    static void bindAll(ControlState.Builder next, boolean upgrading) {
         if (FeatureGate.level(next) < FeatureLevel.SAFE_DEFAULTS) {
             return;
         }
@@ -46,8 +54,9 @@ public record KeyBindings(Map<String, Long> origins) {
         }
         KeyBindings present = of(next);
         for (int i = 0; i < next.getKeysCount(); i++) {
-            if (next.getKeys(i).getKey().getCapabilitiesList().stream().anyMatch(present::awaitsBinding)) {
-                next.setKeys(i, present.bound(next.getKeys(i)));
+            if (upgrading
+                    || next.getKeys(i).getKey().getCapabilitiesList().stream().anyMatch(present::awaitsBinding)) {
+                next.setKeys(i, present.bound(next.getKeys(i), upgrading ? GONE : 0));
             }
         }
     }
@@ -62,11 +71,12 @@ public record KeyBindings(Map<String, Long> origins) {
         return capability.getNamespaceOrigin() == 0 && origins.containsKey(namespaceOf(capability));
     }
 
-    private StoredKey.Builder bound(StoredKey stored) {
+    private StoredKey.Builder bound(StoredKey stored, long withoutNamespace) {
         StoredKey.Builder key = stored.toBuilder();
         for (Capability.Builder capability : key.getKeyBuilder().getCapabilitiesBuilderList()) {
-            if (capability.getNamespaceOrigin() == 0) {
-                capability.setNamespaceOrigin(origins.getOrDefault(namespaceOf(capability.build()), 0L));
+            String namespace = namespaceOf(capability.build());
+            if (capability.getNamespaceOrigin() == 0 && !namespace.isEmpty()) {
+                capability.setNamespaceOrigin(origins.getOrDefault(namespace, withoutNamespace));
             }
         }
         return key;

@@ -21,7 +21,7 @@ class NamespaceAccessTest {
             feature_level: 8
             namespaces {spec {name: 'acme'} epoch: 11}
             namespaces {spec {name: 'jobs'} epoch: 13}
-            keys {key {capabilities {channels: 'acme:*'} capabilities {channels: 'later:*'} capabilities {channels: '*'}}}
+            keys {key {capabilities {channels: 'acme:*'} capabilities {channels: 'deleted:*'} capabilities {channels: '*'}}}
             groups {spec {name: 'push' channels: 'jobs:*' attempts_max: 1 dead_letter_channel: 'acme:dead'}}
             """;
 
@@ -39,7 +39,7 @@ class NamespaceAccessTest {
         assertNull(apply("raise_feature_level {level: 9}"));
 
         assertEquals(
-                List.of(11L, 0L, 0L),
+                List.of(11L, -1L, 0L),
                 machine.state().getKeys(0).getKey().getCapabilitiesList().stream()
                         .map(Capability::getNamespaceOrigin)
                         .toList());

@@ -110,6 +110,22 @@ class TenantKeysIT {
         assertDenied(second, "shop:a");
     }
 
+    @Test
+    void aKeyDoesNotOpenTheNextCopyOfATemplate(@TempDir Path backup) {
+        create("template");
+        publish(root, "template:a");
+        await(root.backups().create(backup, BackupOptions.defaults().withNamespace("template")));
+        RestoreOptions asTenant = RestoreOptions.defaults().withNewName("tenant");
+        await(root.backups().restore(backup, asTenant));
+        SkeinClient first = connect(key("tenant:*").text());
+        assertEquals(1, read(first, "tenant:a"));
+
+        delete("tenant");
+        await(root.backups().restore(backup, asTenant));
+
+        assertDenied(first, "tenant:a");
+    }
+
     private static void create(String namespace) {
         await(root.admin()
                 .createNamespace(NamespaceSpec.builder(namespace).shards(1).build()));

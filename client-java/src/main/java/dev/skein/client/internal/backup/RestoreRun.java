@@ -127,9 +127,11 @@ final class RestoreRun {
         if (goal != SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED && goal != spec.getSurvivalGoal()) {
             spec.setSurvivalGoal(goal).clearVoters();
         }
+        // A copy under another name is a new namespace to API keys: two tenants may start from one template.
+        boolean copy = !spec.getName().equals(plan.name());
         return BeginRestoreRequest.newBuilder()
                 .setSpec(spec)
-                .setAccess(plan.access())
+                .setAccess(copy ? plan.access().toBuilder().clearOrigin().build() : plan.access())
                 .setRestoreId(point.restoreId(plan))
                 .setAdaptHomeRegion(options.homeRegion().isEmpty())
                 .setAdaptSurvivalGoal(goal == SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED)
