@@ -65,6 +65,8 @@ class FullDiskIT {
 
             assertEquals(1, await(client.rooms().describe(ROOM)).participants());
             assertFull(() -> await(client.rooms().change(ROOM, RoomChange.unban("bob"))));
+            RoomChange described = RoomChange.update().withHideHistory(true).withDescription("{}");
+            assertFull(() -> await(client.rooms().change(ROOM, described)));
             assertFull(() -> await(client.publish(ROOM, OutgoingMessage.of("more"))));
         }
     }
