@@ -5,7 +5,7 @@ cluster:
   founders: [us-a, eu-a, ap-a]
   seeds: ["us-a:7200", "eu-a:7200", "ap-a:7200"]
   namespaces:
-    - {name: default, shards: 12, survivalGoal: REGION, homeRegion: us, retention: {age: 7d}}
+    - {name: default, shards: 12, survivalGoal: REGION, homeRegion: us}
 
 node:
   id: ${NODE_ID}
