@@ -929,6 +929,52 @@ paths:
           $ref: '#/components/responses/Refused'
         '503':
           $ref: '#/components/responses/Unavailable'
+  /connection/http_poll:
+    post:
+      operationId: http_poll
+      summary: Open a session that is served by long polling; later commands go to
+        /emulation
+      description: Frames hold the `Command` and `Reply` messages of skein/edge/v1/edge.proto.
+      security: []
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Command'
+      responses:
+        '200':
+          description: The next bytes of the session's replies, each of which is one
+            line of JSON. They can end within a line, and are empty if no reply came
+            in time.
+          content:
+            application/octet-stream: {}
+        4XX:
+          $ref: '#/components/responses/Refused'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+  /connection/http_poll/next:
+    post:
+      operationId: http_poll_next
+      summary: Wait for further replies of a session, at any node
+      description: In the request, `data` is the number of bytes received so far,
+        in decimal. A poll can be repeated.
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/EmulationRequest'
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: The next bytes of the session's replies, each of which is one
+            line of JSON. They can end within a line, and are empty if no reply came
+            in time.
+          content:
+            application/octet-stream: {}
+        4XX:
+          $ref: '#/components/responses/Refused'
   /connection/sse:
     get:
       operationId: sse
@@ -1136,6 +1182,54 @@ components:
     Empty:
       type: object
       properties: {}
+    ApiCommand:
+      type: object
+      description: One request of a batch, under the name of its method.
+      properties:
+        publish:
+          $ref: '#/components/schemas/ApiPublishRequest'
+        broadcast:
+          $ref: '#/components/schemas/ApiBroadcastRequest'
+        history:
+          $ref: '#/components/schemas/HistoryRequest'
+        folded_history:
+          $ref: '#/components/schemas/ApiFoldedHistoryRequest'
+        unread:
+          $ref: '#/components/schemas/ApiUnreadRequest'
+        reactions:
+          $ref: '#/components/schemas/ApiReactionsRequest'
+        room:
+          $ref: '#/components/schemas/ApiRoomRequest'
+        participants:
+          $ref: '#/components/schemas/ApiParticipantsRequest'
+        rooms:
+          $ref: '#/components/schemas/ApiRoomsRequest'
+        presence:
+          $ref: '#/components/schemas/PresenceRequest'
+        presence_stats:
+          $ref: '#/components/schemas/PresenceStatsRequest'
+        subscribe:
+          $ref: '#/components/schemas/ApiSubscribeRequest'
+        unsubscribe:
+          $ref: '#/components/schemas/ApiUnsubscribeRequest'
+        refresh:
+          $ref: '#/components/schemas/ApiRefreshRequest'
+        disconnect:
+          $ref: '#/components/schemas/ApiDisconnectRequest'
+        channels:
+          $ref: '#/components/schemas/ApiChannelsRequest'
+        info:
+          $ref: '#/components/schemas/ApiInfoRequest'
+        delete:
+          $ref: '#/components/schemas/ApiDeleteRequest'
+        history_remove:
+          $ref: '#/components/schemas/ApiHistoryRemoveRequest'
+        revoke_tokens:
+          $ref: '#/components/schemas/ApiRevokeTokensRequest'
+        erase_user:
+          $ref: '#/components/schemas/EraseUserRequest'
+        rpc:
+          $ref: '#/components/schemas/RPCRequest'
     BatchReply:
       type: object
       description: Either the result, under the name of its method, or an error.
@@ -1152,6 +1246,14 @@ components:
           $ref: '#/components/schemas/ApiFoldedHistoryResult'
         unread:
           $ref: '#/components/schemas/ApiUnreadResult'
+        reactions:
+          $ref: '#/components/schemas/ApiReactionsResult'
+        room:
+          $ref: '#/components/schemas/ApiRoomResult'
+        participants:
+          $ref: '#/components/schemas/ApiParticipantsResult'
+        rooms:
+          $ref: '#/components/schemas/ApiRoomsResult'
         presence:
           $ref: '#/components/schemas/PresenceResult'
         presence_stats:
@@ -1174,6 +1276,8 @@ components:
           $ref: '#/components/schemas/ApiHistoryRemoveResult'
         revoke_tokens:
           $ref: '#/components/schemas/Empty'
+        erase_user:
+          $ref: '#/components/schemas/EraseUserResponse'
     EmulationRequest:
       type: object
       properties:
@@ -1726,6 +1830,10 @@ components:
           format: int64
           minimum: 0
           description: 1 to 300; 0 means 100.
+        user:
+          type: string
+          description: 'Only in the server API: read with this user''s rights in the
+            room.'
     ApiReactionsResult:
       type: object
       description: See skein.client.v1.ListReactionsResponse.
@@ -1830,6 +1938,10 @@ components:
           minimum: 0
         banned:
           type: boolean
+        user:
+          type: string
+          description: 'Only in the server API: read with this user''s rights in the
+            room.'
     ApiParticipantsResult:
       type: object
       description: See skein.client.v1.ListParticipantsResponse.
@@ -1962,7 +2074,7 @@ components:
         recover_since:
           $ref: '#/components/schemas/StreamPosition'
           description: 'What comes after it is delivered first; unset: what is published
-            from now on.'
+            from now on. Refused where the user may not recover.'
         override:
           $ref: '#/components/schemas/ApiOverride'
     ApiOverride:
@@ -2143,7 +2255,7 @@ components:
         idempotency_key:
           type: string
           description: At most 64 bytes. A retry with the same key publishes no second
-            notice.
+            notice. It is refused with another offset.
     ApiDeleteResult:
       type: object
       properties:
@@ -2267,43 +2379,6 @@ components:
         parallel:
           type: boolean
           description: All at once; else each when the one before it is answered.
-    ApiCommand:
-      type: object
-      description: 'A request of a batch: exactly one field is set, named like the
-        method.'
-      properties:
-        publish:
-          $ref: '#/components/schemas/ApiPublishRequest'
-        broadcast:
-          $ref: '#/components/schemas/ApiBroadcastRequest'
-        history:
-          $ref: '#/components/schemas/HistoryRequest'
-        presence:
-          $ref: '#/components/schemas/PresenceRequest'
-        presence_stats:
-          $ref: '#/components/schemas/PresenceStatsRequest'
-        subscribe:
-          $ref: '#/components/schemas/ApiSubscribeRequest'
-        unsubscribe:
-          $ref: '#/components/schemas/ApiUnsubscribeRequest'
-        disconnect:
-          $ref: '#/components/schemas/ApiDisconnectRequest'
-        refresh:
-          $ref: '#/components/schemas/ApiRefreshRequest'
-        channels:
-          $ref: '#/components/schemas/ApiChannelsRequest'
-        info:
-          $ref: '#/components/schemas/ApiInfoRequest'
-        history_remove:
-          $ref: '#/components/schemas/ApiHistoryRemoveRequest'
-        delete:
-          $ref: '#/components/schemas/ApiDeleteRequest'
-        revoke_tokens:
-          $ref: '#/components/schemas/ApiRevokeTokensRequest'
-        folded_history:
-          $ref: '#/components/schemas/ApiFoldedHistoryRequest'
-        unread:
-          $ref: '#/components/schemas/ApiUnreadRequest'
     Command:
       type: object
       description: 'One thing that a client wants. Without any field: the answer to
@@ -2723,7 +2798,7 @@ components:
         skein:
           $ref: '#/components/schemas/ConnectIdentity'
           description: Skein's addition. Only a client with the name skein-js gets
-            it.
+            it, from a node with access control.
     SubscribeResult:
       type: object
       description: A subscription has started.

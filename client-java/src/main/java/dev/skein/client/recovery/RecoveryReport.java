@@ -42,7 +42,7 @@ public record RecoveryReport(
         List<String> notes = new ArrayList<>();
         if (control.isPresent()) {
             notes.add(
-                    "lost writes of the control group may include revocations, so revoked keys and tokens may work again; repeat the latest changes to keys, namespaces and consumer groups");
+                    "lost writes of the control group may include revocations, so revoked keys and tokens may work again; repeat the latest changes to keys, namespaces, consumer groups and hooks");
         }
         if (shards.stream().anyMatch(shard -> !shard.replicas().isEmpty())) {
             notes.add(

@@ -1,6 +1,5 @@
 package dev.skein.compatibility.api;
 
-
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.ClientTls;
 import dev.skein.client.Credential;

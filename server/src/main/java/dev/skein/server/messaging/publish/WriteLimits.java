@@ -109,8 +109,8 @@ public final class WriteLimits {
         String namespace = checked.shard().namespace();
         boolean byParticipant = writer.share() != Caller.SERVICE_SHARE
                 && shards.rooms(namespace).getParticipants();
-        boolean needsRole = byParticipant
-                || (shards.rooms(namespace).getParticipants() && isRoomChangeForUser(checked.section()));
+        boolean needsRole =
+                byParticipant || (shards.rooms(namespace).getParticipants() && isRoomChangeForUser(checked.section()));
         CheckedPublish publish =
                 needsRole ? checked.with(PublishSection.newBuilder().setByUser(true)) : checked;
         RoomOptions rooms = writer.isUser() ? shards.rooms(namespace) : RoomOptions.getDefaultInstance();
