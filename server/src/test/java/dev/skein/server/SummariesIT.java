@@ -51,7 +51,11 @@ class SummariesIT {
         }
         cluster.publish("chat:totals", "2");
 
-        List<JsonNode> seen = until(ann, pub -> pub.at("/skein_summary/offset").asInt() >= 7);
+        // The last reaction has serial 6. The marker after it causes no summary, so wait for the message too.
+        List<JsonNode> seen = until(ann, pub -> pub.at("/skein_summary/offset").asInt() >= 6);
+        if (seen.stream().noneMatch(pub -> pub.path("offset").asInt() == 8)) {
+            seen.addAll(until(ann, pub -> pub.path("offset").asInt() == 8));
+        }
         assertEquals(3, last(seen, "up").asInt());
         assertEquals(
                 List.of("react", "read"),
