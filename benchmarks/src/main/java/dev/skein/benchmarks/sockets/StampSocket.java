@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class StampSocket extends SimpleChannelInboundHandler<WebSocketFrame> {
 
     private static final String STAMP = "sent=";
+    private static final String TEMPORARY_ERROR = "\"temporary\":true";
 
     /**
      * What a server wants to hear.
@@ -73,6 +74,9 @@ public final class StampSocket extends SimpleChannelInboundHandler<WebSocketFram
         if (!subscribed && text.contains(dialect.welcome)) {
             subscribed = true;
             joined.run();
+        } else if (!subscribed && text.contains(TEMPORARY_ERROR)) {
+            // As an SDK does. A busy gateway gives up a subscribe after a few seconds.
+            send(context, dialect.hello.substring(dialect.hello.lastIndexOf('\n') + 1));
         }
         if (text.equals(dialect.ping) || text.endsWith("\n" + dialect.ping) || text.startsWith(dialect.ping + "\n")) {
             send(context, dialect.pong);
