@@ -100,6 +100,8 @@ class SdkSystemTest {
         ann.events().takeNumbers(channel, 2, 2);
         ann.unsubscribe(channel);
         ann.events().take("unsubscribed", channel);
+        // An SDK reports that before the gateway knows. A later command for the channel is answered after it.
+        ann.history(channel, Map.of("limit", 1));
         bob.publish(channel, Map.of("n", 3));
         bob.events().takeNumbers(channel, 3, 3);
         assertEquals(2, ann.events().count("publication"), ann.events()::toString);
