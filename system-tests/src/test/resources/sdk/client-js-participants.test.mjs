@@ -77,7 +77,8 @@ test('a user who was removed while offline learns it at the reconnect', async (t
 });
 
 test('refused and needless room changes do not hold up those behind them', async (t) => {
-  const ann = inTeams(t, 'ann');
+  // A move to another region would leave the outcome of those behind a refused change unknown.
+  const ann = inTeams(t, 'ann', { region: 'us' });
   const change = (action, more) => ann.rooms.change('teams:order', { action, ...more });
 
   const outcomes = await Promise.allSettled([
