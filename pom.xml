@@ -43,16 +43,13 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <jraft.version>1.4.1</jraft.version>
-    <!-- Protobuf 4 warns that JRaft's generated code is too old for it, and grpc-java builds on 3.25. Stubs that are
-         generated for 4 would also break the programs that use skein-proto with protobuf 3. -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <!-- The newest patch of the release line that grpc-netty is built on. -->
     <netty.version>4.2.22.Final</netty.version>
     <!-- It must not need a newer Netty. -->
     <async-http-client.version>3.0.15</async-http-client.version>
-    <!-- The one that grpc-protobuf brings, which is built on protobuf 3. -->
-    <common-protos.version>2.64.1</common-protos.version>
+    <common-protos.version>2.85.0</common-protos.version>
     <guava.version>33.8.0-jre</guava.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <zstd.version>1.6.0-3</zstd.version>
@@ -61,7 +58,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <!-- Shaded: brings nothing with it as long as Tink isn't asked for; Ed25519 is the JDK's. -->
-    <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <nimbus-jose.version>10.11.2</nimbus-jose.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
@@ -69,7 +66,7 @@
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka.version>4.4.0</kafka.version>
-    <jnats.version>2.26.4</jnats.version>
+    <jnats.version>2.27.0</jnats.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
@@ -100,7 +97,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.jvmArgs>
       -Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-      -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+      -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny
       -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
       -Dskein.sim.times=${skein.sim.times} -Dskein.version=${project.version} ${test.pages}
     </test.jvmArgs>
@@ -428,7 +425,6 @@
                     <exclude>com.alipay.sofa:bolt</exclude>
                     <exclude>com.alipay.sofa:hessian</exclude>
                     <exclude>io.netty:netty-all</exclude>
-                    <exclude>com.google.protobuf:protobuf-java:[4,)</exclude>
                     <!-- It has the same class names as jraft-queues. -->
                     <exclude>com.lmax:disruptor</exclude>
                     <!-- JRaft is patched from outside: read docs/jraft.md before changing this version. -->
