@@ -195,10 +195,13 @@ class ArchiveIT {
                 .replaceAll(" +", " ");
         for (String flag : List.of(
                 "MaxHeapSize = " + 400 * MEBIBYTE,
+                "InitialHeapSize = " + 100 * MEBIBYTE,
                 "MaxDirectMemorySize = " + 300 * MEBIBYTE,
                 "ActiveProcessorCount = 3")) {
             assertTrue(flags.contains(" " + flag + " "), flag);
         }
+        installation.run(0, "SKEIN_MEMORY_MIB=4000 SKEIN_JAVA_OPTS='-Xmx128m -version' skein server");
+        installation.run(0, "SKEIN_MEMORY_MIB=500 SKEIN_JAVA_OPTS='-Xms256m -version' skein server");
         assertTrue(
                 installation.run(1, "SKEIN_MEMORY_MIB=4Gi skein server").contains("SKEIN_MEMORY_MIB: 4Gi (expected"));
     }
