@@ -1,5 +1,6 @@
 package dev.skein.replication;
 
+import dev.skein.core.RateBucket;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import java.util.concurrent.TimeUnit;
@@ -18,14 +19,14 @@ public final class CatchUpRate {
 
     private final long bytesPerSecond;
     private final TimeSource time;
-    /** The moment at which all bytes so far are paid for. */
-    private long paidNanos;
+    private final RateBucket bucket;
 
     public CatchUpRate(long bytesPerSecond, TimeSource time) {
         Checks.check(bytesPerSecond > 0, "catchUpBytesPerSecond", bytesPerSecond, "1 or more");
         this.bytesPerSecond = bytesPerSecond;
         this.time = time;
-        this.paidNanos = time.nanoTime();
+        // It starts without credit.
+        this.bucket = new RateBucket(bytesPerSecond, CREDIT_NANOS, time.nanoTime() + CREDIT_NANOS);
     }
 
     public long bytesPerSecond() {
@@ -38,10 +39,7 @@ public final class CatchUpRate {
     }
 
     /** Counts bytes without blocking. Returns the nanoseconds that the caller must wait before its next transfer. */
-    public synchronized long reserve(long bytes) {
-        long now = time.nanoTime();
-        long debtNanos = Math.max(paidNanos - now, -CREDIT_NANOS) + (long) (bytes * 1e9 / bytesPerSecond);
-        paidNanos = now + debtNanos;
-        return Math.max(0, debtNanos);
+    public long reserve(long bytes) {
+        return bucket.charge(bytes, time.nanoTime());
     }
 }

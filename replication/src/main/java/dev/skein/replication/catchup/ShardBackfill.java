@@ -1,5 +1,6 @@
 package dev.skein.replication.catchup;
 
+import dev.skein.core.RecentRate;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.CatchUpReport;
@@ -7,6 +8,7 @@ import dev.skein.replication.catchup.SliceQueue.Slice;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.LogRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -65,7 +67,7 @@ public final class ShardBackfill {
         this.threads = threads;
         this.time = time;
         this.order = new SourceOrder(time);
-        this.rate = new RecentRate(time.nanoTime());
+        this.rate = new RecentRate(Duration.ofSeconds(5), time.nanoTime());
         this.pass = new SliceQueue(List.of(), log::gapAt);
         this.pausedUntilNanos = time.nanoTime();
     }

@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.core.RateBucket;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import dev.skein.core.ChannelName;

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
+import dev.skein.core.RateBucket;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -8,23 +9,17 @@ import java.util.concurrent.TimeUnit;
  */
 public final class StartPace {
 
-    private static final long NANOS_A_START = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int STARTS_PER_SECOND = 50;
 
-    private final long aheadNanosMax;
-    private long paidNanos;
+    private final RateBucket starts;
 
     /** @param subscriptionsMax of a session */
     public StartPace(int subscriptionsMax, long nowNanos) {
-        aheadNanosMax = subscriptionsMax * NANOS_A_START;
-        paidNanos = nowNanos;
+        starts = new RateBucket(STARTS_PER_SECOND, TimeUnit.SECONDS.toNanos(subscriptionsMax) / STARTS_PER_SECOND, nowNanos);
     }
 
     /** Whether another may begin. */
     public boolean take(long nowNanos) {
-        if (paidNanos - nowNanos > aheadNanosMax) {
-            return false;
-        }
-        paidNanos = (paidNanos - nowNanos > 0 ? paidNanos : nowNanos) + NANOS_A_START;
-        return true;
+        return starts.take(1, nowNanos);
     }
 }

@@ -5,7 +5,7 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.Caller;
-import dev.skein.server.access.RateBucket;
+import dev.skein.core.RateBucket;
 import dev.skein.server.runtime.Tickers;
 import java.time.Duration;
 
@@ -46,15 +46,6 @@ public final class JoinRates {
 
     /** The same for a join that counts as several. */
     public boolean take(long share, int joins) {
-        if (share == Caller.SERVICE_SHARE) {
-            return true;
-        }
-        RateBucket bucket = users.getUnchecked(share);
-        long now = time.nanoTime();
-        if (bucket.waitNanos(now) > 0) {
-            return false;
-        }
-        bucket.charge(joins, now);
-        return true;
+        return share == Caller.SERVICE_SHARE || users.getUnchecked(share).take(joins, time.nanoTime());
     }
 }

@@ -13,7 +13,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.room.RoomTable;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.server.access.Caller;
-import dev.skein.server.access.RateBucket;
+import dev.skein.core.RateBucket;
 import dev.skein.server.access.Writer;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.Tickers;

@@ -1,4 +1,4 @@
-package dev.skein.server.access;
+package dev.skein.core;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +20,7 @@ public final class RateBucket {
     private final AtomicLong paidAtNanos;
 
     /** @param perSecond at least 1 */
-    RateBucket(long perSecond, long nowNanos) {
+    public RateBucket(long perSecond, long nowNanos) {
         this(perSecond, BURST_NANOS, nowNanos);
     }
 
@@ -36,8 +36,19 @@ public final class RateBucket {
         return Math.max(0, paidAtNanos.get() - nowNanos - burstNanos);
     }
 
-    public void charge(long units, long nowNanos) {
+    /** Charges the units, unless the caller has to wait. */
+    public boolean take(long units, long nowNanos) {
+        if (waitNanos(nowNanos) > 0) {
+            return false;
+        }
+        charge(units, nowNanos);
+        return true;
+    }
+
+    /** Returns how long to wait after these units. */
+    public long charge(long units, long nowNanos) {
         long cost = (long) (units * nanosPerUnit);
-        paidAtNanos.updateAndGet(paid -> (paid - nowNanos > 0 ? paid : nowNanos) + cost);
+        long paidAt = paidAtNanos.updateAndGet(paid -> (paid - nowNanos > 0 ? paid : nowNanos) + cost);
+        return Math.max(0, paidAt - nowNanos - burstNanos);
     }
 }
