@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -191,6 +193,33 @@ final class RoomStateTest {
         assertTrue(kept <= 16, kept + " messages");
         assertEquals(List.of("1@101 " + text), folded(shard, "eve"));
         room.assertFollowedBy(copy);
+    }
+
+    @Test
+    void editsInTheNewestBatchDoNotEscapeALimitByBytes() throws IOException {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(1_000)));
+        room.sendAll(List.of(message("eve", "first"), message("eve", "second")));
+        for (int i = 0; i < 100; i++) {
+            room.send(change("eve", "edit", 2, "x".repeat(20_000)));
+            room.cleanUp();
+        }
+
+        int kept = room.commands.texts().size();
+        assertTrue(kept <= 17, kept + " messages");
+    }
+
+    @Test
+    void theHeadersOfAppendsCountTowardsALimitByBytes() throws IOException {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(10_000)));
+        room.send(message("eve", "first"));
+        room.send(message("eve", "second"));
+        Header.Builder header = Header.newBuilder().setKey("x").setValue(ByteString.copyFrom(new byte[900]));
+        for (int i = 0; i < 20; i++) {
+            room.send(change("eve", "append", 2, "!").addHeaders(header));
+            room.cleanUp();
+        }
+
+        assertEquals(List.of("2@22 second" + "!".repeat(20)), folded(shard, "eve"));
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
  * earlier level, a restore, a new policy or a large deletion. Changes count only as bytes, and read markers not at all.
- * From level 8 on, neither do reactions and deletions. From level 9 on, an append counts only its text, and the newest
+ * From level 8 on, neither do reactions and deletions. From level 9 on, an append's author and ids are free, and the newest
  * message stays; see {@link #isOvergrown}.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
@@ -26,6 +26,9 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
 
     /** Stretches that a removal subtracts from the tally. Reached: the channel is counted again instead. */
     private static final int DISCOUNTED_MAX = 256;
+
+    /** Covers the author and the ids of an append. */
+    private static final int APPEND_BYTES_FREE = 256;
 
     /** Added to a tally's version, because a new feature level changes what counts, but not the policy's version. */
     private static final long ONLY_TEXT = 1L << 40;
@@ -45,12 +48,9 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
         return limits.isReached(left.messages(), left.bytes()) && (left.messages() > 0 || !countsAppendedText());
     }
 
-    /** Whether the newest message alone, with its edits and appends, is far over the limit by bytes. */
+    /** Whether the channel is far over its limit by bytes, as when the newest messages have many edits. */
     public boolean isOvergrown(ChannelHead head) {
-        Tally counted = tally(head);
-        return countsAppendedText()
-                && counted.messages() == 1
-                && counted.bytes() - limits.bytesMax() > Limits.APPENDED_BYTES_MAX;
+        return countsAppendedText() && tally(head).bytes() - limits.bytesMax() > Limits.APPENDED_BYTES_MAX;
     }
 
     /** Whether {@link #count} has work. */
@@ -180,7 +180,7 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
     /** A streamed answer has many short parts, each with its author and ids. */
     private long bytes(Label label, long bodyBytes) {
         if (label.kind() == ChangeKind.CHANGE_KIND_APPEND && countsAppendedText()) {
-            return Math.min(label.payloadBytes(), bodyBytes);
+            return Math.max(Math.min(label.payloadBytes(), bodyBytes), bodyBytes - APPEND_BYTES_FREE);
         }
         return !label.isChange() || counts(label.kind()) ? bodyBytes : 0;
     }
