@@ -37,7 +37,9 @@ public final class Restrictions {
             // Only the shard knows the present role, so this includes the promotion of a member to moderator.
             case ROOM_ACTION_SET_ROLE -> change.getRole() != RoomRole.ROOM_ROLE_OWNER;
             case ROOM_ACTION_UPDATE ->
-                !change.hasDescription() && !change.getOpen() && (change.hasOpen() || change.getHideHistory());
+                !change.hasDescription()
+                        && !change.getOpen()
+                        && (change.hasHideHistory() ? change.getHideHistory() : change.hasOpen());
             default -> RoomChanges.expels(change.getAction());
         };
     }

@@ -67,6 +67,8 @@ class FullDiskIT {
             assertFull(() -> await(client.rooms().change(ROOM, RoomChange.unban("bob"))));
             RoomChange described = RoomChange.update().withHideHistory(true).withDescription("{}");
             assertFull(() -> await(client.rooms().change(ROOM, described)));
+            RoomChange mixed = RoomChange.update().withOpen(false).withHideHistory(false);
+            assertFull(() -> await(client.rooms().change(ROOM, mixed)));
             assertFull(() -> await(client.publish(ROOM, OutgoingMessage.of("more"))));
         }
     }
