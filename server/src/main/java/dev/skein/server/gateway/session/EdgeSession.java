@@ -454,7 +454,8 @@ public final class EdgeSession implements Live {
     private void pong() {
         if (pinged) {
             pinged = false;
-        } else {
+        } else if (!transport.isEmulated()) {
+            // Over HTTP, a proxy may repeat a request.
             close(Farewell.BAD_REQUEST);
         }
     }

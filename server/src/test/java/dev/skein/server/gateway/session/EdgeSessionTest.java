@@ -114,6 +114,15 @@ class EdgeSessionTest {
     }
 
     @Test
+    void aRepeatedPongOverHttpIsIgnored() {
+        Client emulated = new Client(true).open().says(CONNECT);
+        emulated.taken();
+        assertTrue(sessions.emulate(emulated.session.secret(), utf8(PONG)).isPresent());
+        loop.advance(100);
+        assertEquals(0, emulated.code);
+    }
+
+    @Test
     void clientsWhoseCommandsComeByOtherConnectionsHaveMoreTimeToAnswerPings() {
         Client emulated = new Client(true).open().says(CONNECT);
         String connected = emulated.taken().get(0);
