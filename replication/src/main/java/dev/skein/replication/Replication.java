@@ -26,9 +26,14 @@ public interface Replication extends AutoCloseable {
     /** Called with each newer control state, on one thread, in order; once at registration with the present one. */
     void onControl(Consumer<ControlState> listener);
 
-    /** As {@link #onControl}, with the revocations in this node's log that it has not applied since its start. */
+    /** As {@link #onControl}, with the commands in this node's log that it has not applied since its start. */
     default void onCredentials(Consumer<ControlState> listener) {
         onControl(listener);
+    }
+
+    /** Whether a state of {@link #control} lacks such commands. */
+    default boolean isBehindLog(ControlState state) {
+        return false;
     }
 
     /** Report of the control group's replica here, as if it were a shard. */

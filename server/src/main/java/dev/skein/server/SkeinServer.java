@@ -277,6 +277,7 @@ public final class SkeinServer implements AutoCloseable {
                     .or(() -> edgeAddress)
                     .ifPresent(facts::edgeAt);
             router.start();
+            access.control().ifPresent(guard -> guard.refuseWhile(role::isCutOff));
             house.every(ISOLATION_CHECK_MILLIS, isolationWatch(time));
             if (!config.node().isGateway()) {
                 house.every(ISOLATION_CHECK_MILLIS, nodeIsolationWatch(time));

@@ -10,8 +10,11 @@ import com.google.common.collect.Iterators;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupsGrpc;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.RevokeKeyRequest;
 import dev.skein.proto.admin.v1.RevokeTokensRequest;
@@ -20,6 +23,8 @@ import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.ExportKeysRequest;
 import dev.skein.proto.backup.v1.ImportKeysRequest;
+import dev.skein.proto.client.v1.HistoryRequest;
+import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.RoutingGrpc;
 import dev.skein.proto.error.v1.Reason;
@@ -105,6 +110,16 @@ class RevocationIT {
                 .build());
         assertRefused(gateway, token("logout"));
 
+        GroupsGrpc.newBlockingStub(as(us, "apikey " + ROOT))
+                .createGroup(CreateGroupRequest.newBuilder()
+                        .setSpec(GroupSpec.newBuilder()
+                                .setName("jobs")
+                                .setChannels("default:jobs")
+                                .setAttemptsMax(1)
+                                .setDeadLetterChannel("default:letters"))
+                        .build());
+        String cluster = admin.status(StatusRequest.getDefaultInstance()).getClusterId();
+
         // Without ap, a commit proves that us has stored all earlier entries.
         servers.remove(2).closeAtOnce();
         assertEquals("ap-a", pendingAt(() -> revokeKey(admin, "none")));
@@ -115,6 +130,37 @@ class RevocationIT {
         assertRefused(alone, token(id(0)));
         assertRefused(alone, key);
         assertFalse(isRefused(alone, token("valid")));
+        var reader = MessagingGrpc.newBlockingStub(as(alone, token("valid")));
+        var history = HistoryRequest.newBuilder().setAllowStale(true);
+        eventually(() -> reader.history(history.setChannel("default:jobs").build()));
+        assertFails(
+                "PERMISSION_DENIED",
+                () -> reader.history(history.setChannel("default:letters").build()));
+        assertFeedsNoGateway(alone, cluster);
+    }
+
+    private static void assertFeedsNoGateway(SkeinServer node, String cluster) {
+        ManagedChannel peer =
+                NettyChannelBuilder.forTarget(node.peerAddress()).usePlaintext().build();
+        var request = WatchControlRequest.newBuilder()
+                .setClusterId(cluster)
+                .setNode("gw")
+                .setRegion("us")
+                .build();
+        try {
+            assertFails(
+                    "has not reached the control group",
+                    () -> GatewaysGrpc.newBlockingStub(peer)
+                            .watchControl(request)
+                            .next());
+        } finally {
+            peer.shutdownNow();
+        }
+    }
+
+    private static void assertFails(String text, Executable call) {
+        String message = assertThrows(StatusRuntimeException.class, call).getMessage();
+        assertTrue(message.contains(text), message);
     }
 
     @Test

@@ -56,7 +56,7 @@ public final class ControlGroup implements GroupMachine {
     private final ControlMachine machine;
     private final Executor listenerExecutor;
     private final List<Consumer<ControlState>> listeners = new ArrayList<>();
-    private final LoggedRevocations loggedRevocations = new LoggedRevocations();
+    private final LoggedRevocations loggedRevocations;
 
     private volatile @Nullable ShardLog log;
     private volatile long leadingTerm;
@@ -79,6 +79,7 @@ public final class ControlGroup implements GroupMachine {
 
     public ControlGroup(ControlMachine machine, Executor listenerExecutor) {
         this.machine = machine;
+        this.loggedRevocations = new LoggedRevocations(machine.regionOrder());
         this.listenerExecutor = listenerExecutor;
     }
 

@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The revocations that a starting node finds in its control log. Until the node reaches a leader, its state is that of
- * its last snapshot, in which those credentials are still valid. The same goes for required hooks, and for
- * the registrations that say which nodes have access control. Thread-safe.
+ * The commands that a starting node finds in its control log. Until the node reaches a leader, its state is that of its
+ * last snapshot, which may allow what the cluster has forbidden since. Thread-safe.
  */
 public final class LoggedRevocations {
 
@@ -23,6 +22,12 @@ public final class LoggedRevocations {
 
     /** By index, until the state reaches it. Some may never commit, but an operator has asked for each. */
     private final NavigableMap<Long, ControlCommand> commands = new TreeMap<>();
+
+    private final List<String> regionOrder;
+
+    LoggedRevocations(List<String> regionOrder) {
+        this.regionOrder = regionOrder;
+    }
 
     /** Call it before the replica starts. */
     public synchronized void read(GroupLog log) {
@@ -37,24 +42,25 @@ public final class LoggedRevocations {
                     .filter(record -> record.kind() == LogRecord.Kind.DATA)
                     .flatMap(record -> ControlMachine.decode(
                             ByteString.copyFrom(record.payload().duplicate())))
-                    .filter(LoggedRevocations::concernsAccess)
+                    .filter(command -> ControlMachine.unknownFields(command) == null)
                     .ifPresent(command -> commands.put(index, command));
         } catch (NodeLogDamagedException corrupt) {
             LOG.warn("control entry {} takes effect only after its repair: {}", index, corrupt.getMessage());
         }
     }
 
-    private static boolean concernsAccess(ControlCommand command) {
-        return switch (command.getCommandCase()) {
-            case REVOKE_TOKENS, REVOKE_KEY, IMPORT_REVOCATIONS, CHANGE_HOOKS, REGISTER_NODE -> true;
-            default -> false;
-        };
+    /** Whether a state lacks some of the commands. */
+    public synchronized boolean areAheadOf(ControlState state) {
+        commands.headMap(state.getVersion(), true).clear();
+        return !commands.isEmpty();
     }
 
-    /** The state with the revocations that it has not reached yet. Only for checking credentials. */
+    /** The state with the commands that it has not reached yet. Only for deciding on access. */
     public synchronized ControlState addTo(ControlState state) {
-        commands.headMap(state.getVersion(), true).clear();
-        ControlMachine trial = new ControlMachine(state, List.of());
+        if (!areAheadOf(state)) {
+            return state;
+        }
+        ControlMachine trial = new ControlMachine(state, regionOrder);
         commands.values().forEach(command -> trial.apply(state.getVersion(), command));
         return trial.state();
     }

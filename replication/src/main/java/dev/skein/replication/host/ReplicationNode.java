@@ -241,6 +241,11 @@ public final class ReplicationNode implements Replication {
     }
 
     @Override
+    public boolean isBehindLog(ControlState state) {
+        return control.loggedRevocations().areAheadOf(state);
+    }
+
+    @Override
     public ReplicaReport controlReport() {
         ShardLog.Status status = control.log().map(ShardLog::status).orElse(ShardLog.Status.starting(control.leader()));
         return new ReplicaReport(

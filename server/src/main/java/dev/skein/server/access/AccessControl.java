@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,7 @@ public final class AccessControl implements AutoCloseable {
     private final Set<RevocableCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<ChannelHooks> hooks = Optional.empty();
+    private volatile BooleanSupplier outdated = () -> false;
     private volatile Map<String, NamespaceSpec> namespaces = Map.of();
 
     private final AtomicLong namespacesRevision = new AtomicLong();
@@ -94,6 +96,11 @@ public final class AccessControl implements AutoCloseable {
     /** Applies the node's hooks to users outside the gateway. Call it before the ports open. */
     public void useHooks(ChannelHooks started) {
         hooks = Optional.of(started);
+    }
+
+    /** Refuses the credentials that can be revoked while the control state may lack a revocation that has succeeded. */
+    public void refuseWhile(BooleanSupplier isOutdated) {
+        outdated = isOutdated;
     }
 
     Optional<ChannelHooks> hooks() {
@@ -376,7 +383,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     private void requireControlState() throws RefusedCredential {
-        if (!state.known()) {
+        if (!state.known() || outdated.getAsBoolean()) {
             throw new RefusedCredential(
                     RefusalCause.STARTING,
                     "the node has not received the cluster's API keys and revocations yet; try again");

@@ -98,6 +98,10 @@ public final class ControlFeed {
                 open && state.getVersion() > 0 && replication.quarantined().isEmpty(),
                 Reason.REASON_STARTING,
                 "node " + context.id() + " has not joined the cluster yet");
+        refuseUnless(
+                !replication.isBehindLog(state),
+                Reason.REASON_STARTING,
+                "node " + context.id() + " has not reached the control group since its start");
         FeatureGate.require(state, FeatureLevel.ELASTIC, "gateway-only nodes");
         refuseUnless(
                 state.getNodesList().stream().noneMatch(node -> node.getNode().equals(gateway.getNode())),

@@ -117,13 +117,17 @@ final class ControlSource implements AutoCloseable {
         }
     }
 
-    private synchronized void turn() {
+    private void dropIfSilent() {
         long patience = PATIENCE_NANOS << timeouts;
         if (stream != null && context.time().nanoTime() - stream.usefulNanos > patience) {
             timeouts = Math.min(timeouts + 1, PATIENCE_DOUBLINGS_MAX);
             warn(stream.address, "it has not confirmed the state in time");
             drop();
         }
+    }
+
+    private synchronized void turn() {
+        dropIfSilent();
         if (untried.isEmpty() && stream == null) {
             untried.addAll(candidates.get());
         }
@@ -152,6 +156,8 @@ final class ControlSource implements AutoCloseable {
     }
 
     private synchronized void received(Stream from, ControlFrame frame) {
+        // After a pause of this process, what waits in the socket is old.
+        dropIfSilent();
         if (!from.equals(stream)) {
             return;
         }
