@@ -1,7 +1,7 @@
 package dev.skein.replication;
 
-import dev.skein.core.RateBucket;
 import dev.skein.core.Checks;
+import dev.skein.core.RateBucket;
 import dev.skein.core.TimeSource;
 import java.util.concurrent.TimeUnit;
 

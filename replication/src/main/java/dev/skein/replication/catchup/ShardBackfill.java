@@ -1,7 +1,7 @@
 package dev.skein.replication.catchup;
 
-import dev.skein.core.RecentRate;
 import dev.skein.core.NodeId;
+import dev.skein.core.RecentRate;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.catchup.SliceQueue.Slice;

@@ -1,10 +1,10 @@
 package dev.skein.server.access;
 
-import dev.skein.core.RateBucket;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.RateBucket;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.error.v1.Error;

@@ -15,7 +15,8 @@ public final class StartPace {
 
     /** @param subscriptionsMax of a session */
     public StartPace(int subscriptionsMax, long nowNanos) {
-        starts = new RateBucket(STARTS_PER_SECOND, TimeUnit.SECONDS.toNanos(subscriptionsMax) / STARTS_PER_SECOND, nowNanos);
+        starts = new RateBucket(
+                STARTS_PER_SECOND, TimeUnit.SECONDS.toNanos(subscriptionsMax) / STARTS_PER_SECOND, nowNanos);
     }
 
     /** Whether another may begin. */

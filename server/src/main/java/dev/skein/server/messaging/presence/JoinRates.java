@@ -3,9 +3,9 @@ package dev.skein.server.messaging.presence;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import dev.skein.core.RateBucket;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.Caller;
-import dev.skein.core.RateBucket;
 import dev.skein.server.runtime.Tickers;
 import java.time.Duration;
 
