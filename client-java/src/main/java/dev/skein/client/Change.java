@@ -27,11 +27,6 @@ public record Change(
         Args.wellFormed("reaction", reaction);
     }
 
-    /** A change of a message. */
-    public Change(Kind kind, long target, String reaction, long expectedVersion, boolean moderator, long epoch) {
-        this(kind, target, reaction, expectedVersion, moderator, epoch, Optional.empty());
-    }
-
     /** The kinds of change. */
     public enum Kind {
         EDIT,
@@ -99,6 +94,6 @@ public record Change(
 
     private static Change of(Kind kind, long target, String reaction) {
         Checks.check(target >= 1, "target", target, "a serial, from 1");
-        return new Change(kind, target, reaction, 0, false, 0);
+        return new Change(kind, target, reaction, 0, false, 0, Optional.empty());
     }
 }

@@ -39,12 +39,6 @@ public record FoldedMessage(
         reactions = List.copyOf(reactions);
     }
 
-    /** A message without an editor, whose parts are plain bytes. */
-    public FoldedMessage(
-            Message message, List<Payload> appends, long version, Optional<Instant> edited, List<Reaction> reactions) {
-        this(message, appends, version, edited, reactions, Optional.empty(), false);
-    }
-
     /** The serial of the original, which changes refer to. */
     public long serial() {
         return message.serial();

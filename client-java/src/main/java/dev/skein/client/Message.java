@@ -41,61 +41,6 @@ public record Message(
         headers = List.copyOf(headers);
     }
 
-    /** A message without a change or an author. */
-    public Message(
-            String channel,
-            Position position,
-            long shardSerial,
-            Instant time,
-            boolean ephemeral,
-            Optional<String> messageId,
-            Optional<Payload> producer,
-            long producerSequence,
-            List<Header> headers,
-            Payload payload,
-            Optional<String> key) {
-        this(
-                channel,
-                position,
-                shardSerial,
-                time,
-                ephemeral,
-                messageId,
-                producer,
-                producerSequence,
-                headers,
-                payload,
-                key,
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** A message without a key. */
-    public Message(
-            String channel,
-            Position position,
-            long shardSerial,
-            Instant time,
-            boolean ephemeral,
-            Optional<String> messageId,
-            Optional<Payload> producer,
-            long producerSequence,
-            List<Header> headers,
-            Payload payload) {
-        this(
-                channel,
-                position,
-                shardSerial,
-                time,
-                ephemeral,
-                messageId,
-                producer,
-                producerSequence,
-                headers,
-                payload,
-                Optional.empty());
-    }
-
     /** The serial of {@link #position}. */
     public long serial() {
         return position.serial();

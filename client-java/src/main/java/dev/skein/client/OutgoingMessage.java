@@ -39,22 +39,6 @@ public record OutgoingMessage(
         user.ifPresent(author -> Args.wellFormed("user", author));
     }
 
-    /** A message without a change or a user. */
-    public OutgoingMessage(
-            Payload payload,
-            List<Header> headers,
-            Optional<String> messageId,
-            Optional<Duration> timeToLive,
-            Optional<String> key) {
-        this(payload, headers, messageId, timeToLive, key, Optional.empty(), Optional.empty());
-    }
-
-    /** A message without a key. */
-    public OutgoingMessage(
-            Payload payload, List<Header> headers, Optional<String> messageId, Optional<Duration> timeToLive) {
-        this(payload, headers, messageId, timeToLive, Optional.empty());
-    }
-
     /** A message with text in UTF-8. */
     public static OutgoingMessage of(String text) {
         return of(Payload.of(text));
@@ -67,7 +51,14 @@ public record OutgoingMessage(
 
     /** A message with these bytes. */
     public static OutgoingMessage of(Payload payload) {
-        return new OutgoingMessage(payload, List.of(), Optional.empty(), Optional.empty());
+        return new OutgoingMessage(
+                payload,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** With one more header. */

@@ -36,9 +36,7 @@ public interface SkeinClient extends AutoCloseable {
     }
 
     /** Publishes one message. */
-    default CompletableFuture<Receipt> publish(String channel, OutgoingMessage message, PublishOptions options) {
-        return publish(channel, List.of(message), options).thenApply(receipts -> receipts.get(0));
-    }
+    CompletableFuture<Receipt> publish(String channel, OutgoingMessage message, PublishOptions options);
 
     /**
      * Publishes messages to one channel, in this order.
@@ -52,10 +50,7 @@ public interface SkeinClient extends AutoCloseable {
      * Completes when every publish made before this call has succeeded or failed, which takes at most their timeouts.
      * A failed publish does not fail the flush: each publish reports through its own future.
      */
-    default CompletableFuture<Void> flush() {
-        return CompletableFuture.failedFuture(
-                new UnsupportedOperationException(getClass().getName() + " does not implement flush()"));
-    }
+    CompletableFuture<Void> flush();
 
     /**
      * Follows a channel. The subscription outlives lost connections; it ends only when it is closed or the server refuses it for a
@@ -72,10 +67,8 @@ public interface SkeinClient extends AutoCloseable {
      *
      * @param options without explicit demand
      */
-    default Subscription subscribeSummarised(
-            String channel, SubscribeOptions options, SummaryOptions summaries, SummaryListener listener) {
-        throw new UnsupportedOperationException("subscribeSummarised");
-    }
+    Subscription subscribeSummarised(
+            String channel, SubscribeOptions options, SummaryOptions summaries, SummaryListener listener);
 
     /**
      * Follows a channel as a {@code Flow.Publisher}. Each subscriber gets its own subscription, started with the same options and
@@ -90,9 +83,7 @@ public interface SkeinClient extends AutoCloseable {
      * @param pattern {@code namespace:prefix*}, {@code namespace:*} or {@code namespace:name}
      * @param options it can start at the latest or the earliest message, at a time, or at a pattern's resume token
      */
-    default PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener) {
-        throw new UnsupportedOperationException("subscribePattern");
-    }
+    PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener);
 
     /**
      * Joins a consumer group as a worker. A message is acknowledged when the handler returns, and rejected when it
@@ -109,22 +100,16 @@ public interface SkeinClient extends AutoCloseable {
     }
 
     /** Joins a consumer group as a worker. */
-    default Worker consume(String group, ConsumeOptions options, DeliveryHandler handler) {
-        throw new UnsupportedOperationException("consume");
-    }
+    Worker consume(String group, ConsumeOptions options, DeliveryHandler handler);
 
     /** Creating and operating consumer groups and webhooks. */
-    default Groups groups() {
-        throw new UnsupportedOperationException("groups");
-    }
+    Groups groups();
 
     /** Reads a page of a channel's history. */
     CompletableFuture<HistoryPage> history(HistoryQuery query);
 
     /** Reads messages with their {@link Change}s applied, each once and in its original place. */
-    default CompletableFuture<FoldedPage> foldedHistory(FoldedQuery query) {
-        throw new UnsupportedOperationException("foldedHistory");
-    }
+    CompletableFuture<FoldedPage> foldedHistory(FoldedQuery query);
 
     /**
      * Counts a user's unread messages in up to 1,000 channels of namespaces with changes.
@@ -132,14 +117,10 @@ public interface SkeinClient extends AutoCloseable {
      * @param user empty: the token's user. Only a service may name another
      * @return in the order of the channels
      */
-    default CompletableFuture<List<Unread>> unread(String user, List<String> channels) {
-        throw new UnsupportedOperationException("unread");
-    }
+    CompletableFuture<List<Unread>> unread(String user, List<String> channels);
 
     /** Rooms with participants, and a user's list of them. */
-    default Rooms rooms() {
-        throw new UnsupportedOperationException("rooms");
-    }
+    Rooms rooms();
 
     /** A channel's present extent. */
     CompletableFuture<ChannelExtent> describeChannel(String channel);
@@ -161,9 +142,7 @@ public interface SkeinClient extends AutoCloseable {
     Admin adminAt(String endpoint);
 
     /** Deleting and purging messages. */
-    default Deletions deletions() {
-        throw new UnsupportedOperationException("deletions");
-    }
+    Deletions deletions();
 
     /** Creating and restoring backups. */
     default Backups backups() {
@@ -171,24 +150,16 @@ public interface SkeinClient extends AutoCloseable {
     }
 
     /** Waiting until deleted data has left the files of every node. */
-    default Erasure erasure() {
-        throw new UnsupportedOperationException("erasure");
-    }
+    Erasure erasure();
 
     /** The balancer, which moves replicas and leaders between nodes. */
-    default Balancer balancer() {
-        throw new UnsupportedOperationException("balancer");
-    }
+    Balancer balancer();
 
     /** Adding and removing regions. */
-    default Regions regions() {
-        throw new UnsupportedOperationException("regions");
-    }
+    Regions regions();
 
     /** Forced recovery from the permanent loss of a quorum. */
-    default Recovery recovery() {
-        throw new UnsupportedOperationException("recovery");
-    }
+    Recovery recovery();
 
     /** Where this client would be sent now, best first. */
     CompletableFuture<Routes> routes();

@@ -12,10 +12,4 @@ import java.util.Optional;
  * @param error why the channel was not counted, such as a missing permission; the numbers are then 0
  */
 public record Unread(
-        String channel, long read, int count, boolean more, Position position, Optional<SkeinException> error) {
-
-    /** A channel that was counted. */
-    public Unread(String channel, long read, int count, boolean more, Position position) {
-        this(channel, read, count, more, position, Optional.empty());
-    }
-}
+        String channel, long read, int count, boolean more, Position position, Optional<SkeinException> error) {}

@@ -97,7 +97,7 @@ final class FullDisk {
         BlockingClient.await(probe.client()
                 .admin()
                 .alterNamespace(NamespaceChange.of(RestartableSkein.NAMESPACE)
-                        .withRetention(new Retention(Duration.ofSeconds(1), 0, 0))));
+                        .withRetention(Retention.unlimited().withAge(Duration.ofSeconds(1)))));
         boolean halved = Waiting.within(FREED_WITHIN, () -> {
             Waiting.pass(POLL);
             return tellFreeSpace() < full / 2;

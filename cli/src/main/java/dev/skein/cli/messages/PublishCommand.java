@@ -183,7 +183,13 @@ public final class PublishCommand implements Callable<Integer> {
 
     private static OutgoingMessage withPayload(OutgoingMessage template, byte[] payload) {
         return new OutgoingMessage(
-                Payload.of(payload), template.headers(), template.messageId(), template.timeToLive(), template.key());
+                Payload.of(payload),
+                template.headers(),
+                template.messageId(),
+                template.timeToLive(),
+                template.key(),
+                template.change(),
+                template.user());
     }
 
     private OutgoingMessage template() {

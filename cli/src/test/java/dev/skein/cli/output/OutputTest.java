@@ -110,6 +110,9 @@ class OutputTest {
                 Optional.empty(),
                 0,
                 List.of(headers),
-                Payload.of(payload));
+                Payload.of(payload),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

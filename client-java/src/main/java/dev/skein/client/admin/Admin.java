@@ -15,9 +15,7 @@ public interface Admin {
     CompletableFuture<Namespace> alterNamespace(NamespaceChange change);
 
     /** What {@link #deleteNamespace} would remove. Changes nothing, and needs the same permission. */
-    default CompletableFuture<NamespaceContents> previewDeleteNamespace(String name) {
-        throw new UnsupportedOperationException("previewDeleteNamespace");
-    }
+    CompletableFuture<NamespaceContents> previewDeleteNamespace(String name);
 
     /**
      * Deletes a namespace and all its messages. Its name can be used again. Needs {@link Permission#DELETE_NAMESPACE}
@@ -25,19 +23,13 @@ public interface Admin {
      *
      * @param epoch its {@link Namespace#epoch}, so that a retry never deletes a later namespace of the same name
      */
-    default CompletableFuture<Void> deleteNamespace(String name, long epoch) {
-        throw new UnsupportedOperationException("deleteNamespace");
-    }
+    CompletableFuture<Void> deleteNamespace(String name, long epoch);
 
     /** A page of the audit log, newest first. Needs {@link Permission#AUDIT} and feature level 4. */
-    default CompletableFuture<AuditPage> audit(AuditQuery query) {
-        throw new UnsupportedOperationException("audit");
-    }
+    CompletableFuture<AuditPage> audit(AuditQuery query);
 
     /** Whether stopping a node now would leave every shard and the control group available. */
-    default CompletableFuture<StopCheck> checkStop(String node) {
-        throw new UnsupportedOperationException("checkStop");
-    }
+    CompletableFuture<StopCheck> checkStop(String node);
 
     /** All namespaces. */
     CompletableFuture<List<Namespace>> namespaces();
@@ -117,9 +109,7 @@ public interface Admin {
      *
      * @param expires the token's {@code exp}; with an earlier time, the token may become valid again
      */
-    default CompletableFuture<Void> revokeToken(String id, Instant expires) {
-        return revokeToken(id);
-    }
+    CompletableFuture<Void> revokeToken(String id, Instant expires);
 
     /** Ends all tokens of this {@code sub} that were issued before now, and all sessions that came with them. */
     CompletableFuture<Void> revokeSubject(String subject);
@@ -128,9 +118,7 @@ public interface Admin {
      * A dry run: what the changes would move, and whether the nodes have room. It changes nothing, and fails as the
      * changes themselves would. Needs feature level 5.
      */
-    default CompletableFuture<PlanReport> plan(PlanQuery query) {
-        throw new UnsupportedOperationException("plan");
-    }
+    CompletableFuture<PlanReport> plan(PlanQuery query);
 
     /**
      * How far a removal has come.

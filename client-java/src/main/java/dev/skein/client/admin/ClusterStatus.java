@@ -34,42 +34,6 @@ public record ClusterStatus(
         warnings = List.copyOf(warnings);
     }
 
-    /** A status without warnings. */
-    public ClusterStatus(
-            String clusterId,
-            String clusterName,
-            String answeredBy,
-            List<Node> nodes,
-            List<NamespaceHealth> namespaces,
-            Shard control,
-            int featureLevel,
-            Optional<BalancerStatus> balancer) {
-        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, featureLevel, balancer, List.of());
-    }
-
-    /** A cluster without a balancer. */
-    public ClusterStatus(
-            String clusterId,
-            String clusterName,
-            String answeredBy,
-            List<Node> nodes,
-            List<NamespaceHealth> namespaces,
-            Shard control,
-            int featureLevel) {
-        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, featureLevel, Optional.empty());
-    }
-
-    /** A cluster at feature level 1. */
-    public ClusterStatus(
-            String clusterId,
-            String clusterName,
-            String answeredBy,
-            List<Node> nodes,
-            List<NamespaceHealth> namespaces,
-            Shard control) {
-        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, 1);
-    }
-
     /**
      * One node.
      *
@@ -115,84 +79,6 @@ public record ClusterStatus(
             boolean gateway,
             int utilizationPercent,
             boolean leaving) {
-
-        /** A storage node that is not being removed. */
-        public Node(
-                String node,
-                String region,
-                String zone,
-                String endpoint,
-                String state,
-                boolean draining,
-                String quarantined,
-                int shardsLed,
-                int replicas,
-                int sessions,
-                long incarnation,
-                long rssBytes,
-                String disk,
-                String scrub,
-                String version,
-                int featureLevel,
-                CatchUp catchUp) {
-            this(
-                    node,
-                    region,
-                    zone,
-                    endpoint,
-                    state,
-                    draining,
-                    quarantined,
-                    shardsLed,
-                    replicas,
-                    sessions,
-                    incarnation,
-                    rssBytes,
-                    disk,
-                    scrub,
-                    version,
-                    featureLevel,
-                    catchUp,
-                    false,
-                    0,
-                    false);
-        }
-
-        /** A node of unknown version and feature level. */
-        public Node(
-                String node,
-                String region,
-                String zone,
-                String endpoint,
-                String state,
-                boolean draining,
-                String quarantined,
-                int shardsLed,
-                int replicas,
-                int sessions,
-                long incarnation,
-                long rssBytes,
-                String disk,
-                String scrub) {
-            this(
-                    node,
-                    region,
-                    zone,
-                    endpoint,
-                    state,
-                    draining,
-                    quarantined,
-                    shardsLed,
-                    replicas,
-                    sessions,
-                    incarnation,
-                    rssBytes,
-                    disk,
-                    scrub,
-                    "",
-                    0,
-                    CatchUp.NONE);
-        }
     }
 
     /**
@@ -244,36 +130,6 @@ public record ClusterStatus(
             List<LossForecast> zones,
             List<Shard> shardStatus,
             boolean autoHome) {
-
-        /** A namespace with a fixed home region. */
-        public NamespaceHealth(
-                String name,
-                SurvivalGoal survivalGoal,
-                FsyncMode fsync,
-                String homeRegion,
-                int shards,
-                int shardsLed,
-                int shardsLedAtHome,
-                boolean goalMet,
-                String goalText,
-                List<LossForecast> regions,
-                List<LossForecast> zones,
-                List<Shard> shardStatus) {
-            this(
-                    name,
-                    survivalGoal,
-                    fsync,
-                    homeRegion,
-                    shards,
-                    shardsLed,
-                    shardsLedAtHome,
-                    goalMet,
-                    goalText,
-                    regions,
-                    zones,
-                    shardStatus,
-                    false);
-        }
 
         public NamespaceHealth {
             regions = List.copyOf(regions);

@@ -13,11 +13,6 @@ import java.util.List;
  */
 public record Namespace(NamespaceSpec spec, long version, long epoch, List<Placement> placements, boolean restoring) {
 
-    /** A namespace that clients can use. */
-    public Namespace(NamespaceSpec spec, long version, long epoch, List<Placement> placements) {
-        this(spec, version, epoch, placements, false);
-    }
-
     public Namespace {
         placements = List.copyOf(placements);
     }
@@ -31,11 +26,6 @@ public record Namespace(NamespaceSpec spec, long version, long epoch, List<Place
      * @param homeRegion where an automatic home has taken it; empty: the namespace's home region
      */
     public record Placement(int shard, List<String> voters, List<String> learners, String homeRegion) {
-
-        /** In the namespace's home region. */
-        public Placement(int shard, List<String> voters, List<String> learners) {
-            this(shard, voters, learners, "");
-        }
 
         public Placement {
             voters = List.copyOf(voters);

@@ -20,19 +20,9 @@ public record Retention(
         Duration forgetChannelsAfter,
         boolean latestPerKey) {
 
-    /** Keys replace nothing. */
-    public Retention(Duration age, long bytesPerChannel, long messagesPerChannel, Duration forgetChannelsAfter) {
-        this(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, false);
-    }
-
-    /** Channels are never forgotten. */
-    public Retention(Duration age, long bytesPerChannel, long messagesPerChannel) {
-        this(age, bytesPerChannel, messagesPerChannel, Duration.ZERO);
-    }
-
     /** Everything is kept. */
     public static Retention unlimited() {
-        return new Retention(Duration.ZERO, 0, 0);
+        return new Retention(Duration.ZERO, 0, 0, Duration.ZERO, false);
     }
 
     /** The same limits, and only the latest message of each key and channel. */

@@ -47,8 +47,6 @@ public interface Erasure {
      * @param timeout for how long it waits for nodes without any progress; the report then names them
      * @param progress called after each step but the last; must not block
      */
-    default CompletableFuture<UserErasureReport> eraseUser(
-            String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress) {
-        throw new UnsupportedOperationException("eraseUser");
-    }
+    CompletableFuture<UserErasureReport> eraseUser(
+            String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress);
 }

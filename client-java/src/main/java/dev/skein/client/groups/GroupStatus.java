@@ -32,24 +32,6 @@ public record GroupStatus(
         failing = List.copyOf(failing);
     }
 
-    /** A status without lost messages. */
-    public GroupStatus(
-            Group group,
-            Lag lag,
-            List<Shard> shards,
-            List<Member> workers,
-            int workerCount,
-            int shardsUnavailable,
-            List<Failing> failing) {
-        this(group, lag, shards, workers, workerCount, shardsUnavailable, failing, 0);
-    }
-
-    /** A status without failing messages. */
-    public GroupStatus(
-            Group group, Lag lag, List<Shard> shards, List<Member> workers, int workerCount, int shardsUnavailable) {
-        this(group, lag, shards, workers, workerCount, shardsUnavailable, List.of());
-    }
-
     /**
      * How far a group is behind.
      *

@@ -34,9 +34,7 @@ public interface Groups {
     CompletableFuture<Group> updateWebhook(String name, Webhook webhook);
 
     /** Changes some settings, and keeps the others and the progress. Needs feature level 7. */
-    default CompletableFuture<Group> update(String name, GroupUpdate update) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("update"));
-    }
+    CompletableFuture<Group> update(String name, GroupUpdate update);
 
     /** Delivers all failing messages now; see {@link #retry(String, String, long)}. */
     default CompletableFuture<Long> retry(String name) {
@@ -50,17 +48,13 @@ public interface Groups {
      * @param serial 0: all failing messages of the channel
      * @return how many were waiting
      */
-    default CompletableFuture<Long> retry(String name, String channel, long serial) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("retry"));
-    }
+    CompletableFuture<Long> retry(String name, String channel, long serial);
 
     /**
      * Gives up on a failing message. It becomes a dead letter, or counts as done if the group has no dead-letter
      * channel. Fails with {@code NOT_FOUND} unless the message is failing. Needs feature level 7.
      */
-    default CompletableFuture<Void> skip(String name, String channel, long serial) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("skip"));
-    }
+    CompletableFuture<Void> skip(String name, String channel, long serial);
 
     /** Deletes the group and its progress. Its workers end with {@code NOT_FOUND}. */
     CompletableFuture<Void> delete(String name);

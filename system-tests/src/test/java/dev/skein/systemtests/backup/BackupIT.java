@@ -108,7 +108,7 @@ class BackupIT {
 
     @Test
     void everyChannelIsIdenticalAfterAResharding() {
-        Retention retention = new Retention(Duration.ofDays(9), 0, 0);
+        Retention retention = Retention.unlimited().withAge(Duration.ofDays(9));
         await(source.admin()
                 .createNamespace(NamespaceSpec.named("chat").withShards(4).withRetention(retention)));
         fill("chat", 0, 600);
@@ -135,7 +135,7 @@ class BackupIT {
 
     @Test
     void removedMessagesStayRemovedAndNeverReachTheCluster() throws IOException {
-        Retention retention = new Retention(Duration.ZERO, 0, 5).withLatestPerKey();
+        Retention retention = Retention.unlimited().withMessagesPerChannel(5).withLatestPerKey();
         await(source.admin()
                 .createNamespace(NamespaceSpec.named("gone").withShards(2).withRetention(retention)));
         publish(source, "gone:deleted", "a", "secret-1", "c");
@@ -377,7 +377,7 @@ class BackupIT {
 
     @Test
     void messagesBeyondTheRetentionAgeAreReportedAndAnotherAgeKeepsThem() {
-        Retention week = new Retention(Duration.ofDays(7), 0, 9);
+        Retention week = Retention.unlimited().withAge(Duration.ofDays(7)).withMessagesPerChannel(9);
         await(source.admin()
                 .createNamespace(NamespaceSpec.named("aged").withShards(1).withRetention(week)));
         publish(source, "aged:a", "one", "two");
@@ -388,7 +388,7 @@ class BackupIT {
 
         assertFalse(printed.contains("retention"), printed);
         assertEquals(
-                new Retention(Duration.ZERO, 0, 9),
+                Retention.unlimited().withMessagesPerChannel(9),
                 namespace(target, "kept").orElseThrow().spec().retention());
         assertEquals("one two", texts(target, "kept:a"));
     }
