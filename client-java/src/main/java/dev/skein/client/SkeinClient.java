@@ -62,8 +62,8 @@ public interface SkeinClient extends AutoCloseable {
 
     /**
      * Follows a channel with a large audience. Messages, edits, appends and deletions arrive as usual. Reactions arrive
-     * as totals a few times a second, and other users' read markers not at all. In a namespace without changes, and
-     * below feature level 8, it is an ordinary subscription.
+     * as totals a few times a second, and other users' read markers not at all. In a namespace without changes, it
+     * is an ordinary subscription.
      *
      * @param options without explicit demand
      */
@@ -78,7 +78,7 @@ public interface SkeinClient extends AutoCloseable {
 
     /**
      * Follows every channel that matches a pattern, including channels that are created later. Ephemeral messages are
-     * left out. The subscription outlives lost connections. Needs feature level 6.
+     * left out. The subscription outlives lost connections.
      *
      * @param pattern {@code namespace:prefix*}, {@code namespace:*} or {@code namespace:name}
      * @param options it can start at the latest or the earliest message, at a time, or at a pattern's resume token
@@ -87,7 +87,7 @@ public interface SkeinClient extends AutoCloseable {
 
     /**
      * Joins a consumer group as a worker. A message is acknowledged when the handler returns, and rejected when it
-     * throws. Delivery is at least once. Needs feature level 6.
+     * throws. Delivery is at least once.
      *
      * <pre>{@code
      * Worker worker = client.consume("archive", 8, delivery -> archive.store(delivery.message()));

@@ -1,7 +1,6 @@
 package dev.skein.cli.operate;
 
 import dev.skein.client.admin.ClusterStatus;
-import dev.skein.core.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -61,6 +60,6 @@ final class StatusFindings {
         long voters = status.control().replicas().stream()
                 .filter(ClusterStatus.Replica::voter)
                 .count();
-        return status.featureLevel() >= FeatureLevel.ELASTIC && nodes >= 3 && voters < 3;
+        return nodes >= 3 && voters < 3;
     }
 }

@@ -18,14 +18,13 @@ public interface Admin {
     CompletableFuture<NamespaceContents> previewDeleteNamespace(String name);
 
     /**
-     * Deletes a namespace and all its messages. Its name can be used again. Needs {@link Permission#DELETE_NAMESPACE}
-     * and feature level 4.
+     * Deletes a namespace and all its messages. Its name can be used again. Needs {@link Permission#DELETE_NAMESPACE}.
      *
      * @param epoch its {@link Namespace#epoch}, so that a retry never deletes a later namespace of the same name
      */
     CompletableFuture<Void> deleteNamespace(String name, long epoch);
 
-    /** A page of the audit log, newest first. Needs {@link Permission#AUDIT} and feature level 4. */
+    /** A page of the audit log, newest first. Needs {@link Permission#AUDIT}. */
     CompletableFuture<AuditPage> audit(AuditQuery query);
 
     /** Whether stopping a node now would leave every shard and the control group available. */
@@ -116,7 +115,7 @@ public interface Admin {
 
     /**
      * A dry run: what the changes would move, and whether the nodes have room. It changes nothing, and fails as the
-     * changes themselves would. Needs feature level 5.
+     * changes themselves would.
      */
     CompletableFuture<PlanReport> plan(PlanQuery query);
 

@@ -88,12 +88,12 @@ public record NamespaceChange(
         return toBuilder().survivalGoal(goal).build();
     }
 
-    /** Changes the named retention settings and keeps the others. Needs feature level 7. */
+    /** Changes the named retention settings and keeps the others. */
     public NamespaceChange withRetentionChange(RetentionChange change) {
         return toBuilder().retentionChange(change).build();
     }
 
-    /** Changes the named presence settings and keeps the others. Needs feature level 7. */
+    /** Changes the named presence settings and keeps the others. */
     public NamespaceChange withPresenceChange(PresenceChange change) {
         return toBuilder().presenceChange(change).build();
     }
@@ -118,12 +118,12 @@ public record NamespaceChange(
         return toBuilder().payload(payload).build();
     }
 
-    /** To these regions only; empty: to all. Replicas elsewhere move and are then deleted. Needs feature level 5. */
+    /** To these regions only; empty: to all. Replicas elsewhere move and are then deleted. */
     public NamespaceChange withRegions(List<String> regions) {
         return toBuilder().regions(regions).build();
     }
 
-    /** To leaders that follow the publishers. {@link #withHomeRegion} ends that. Needs feature level 5. */
+    /** To leaders that follow the publishers. {@link #withHomeRegion} ends that. */
     public NamespaceChange withAutoHome() {
         return withHomeRegion("auto");
     }
@@ -205,7 +205,7 @@ public record NamespaceChange(
             return this;
         }
 
-        /** Lets later messages be edited, appended to and reacted to, permanently. Needs feature level 7. */
+        /** Lets later messages be edited, appended to and reacted to, permanently. */
         public Builder enableChanges() {
             this.enableChanges = true;
             return this;
@@ -229,7 +229,7 @@ public record NamespaceChange(
             return this;
         }
 
-        /** Changes the named room options and keeps the others. Needs feature level 8. */
+        /** Changes the named room options and keeps the others. */
         public Builder rooms(RoomOptions rooms) {
             this.rooms = this.rooms.overriddenBy(rooms);
             return this;

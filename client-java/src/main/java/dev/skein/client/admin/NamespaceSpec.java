@@ -112,22 +112,22 @@ public record NamespaceSpec(
         return toBuilder().payload(payload).build();
     }
 
-    /** Stored in these regions only; empty: in all. Needs feature level 5. */
+    /** Stored in these regions only; empty: in all. */
     public NamespaceSpec withRegions(List<String> regions) {
         return toBuilder().regions(regions).build();
     }
 
-    /** With leaders that follow the publishers, or not. Needs feature level 5. */
+    /** With leaders that follow the publishers, or not. */
     public NamespaceSpec withAutoHome(boolean autoHome) {
         return toBuilder().autoHome(autoHome).build();
     }
 
-    /** With edits, appends, reactions and read markers. Needs feature level 7. */
+    /** With edits, appends, reactions and read markers. */
     public NamespaceSpec withChanges() {
         return toBuilder().changes(true).build();
     }
 
-    /** A copy whose channels are rooms with participants. That includes {@link #withChanges}. Needs feature level 8. */
+    /** A copy whose channels are rooms with participants. That includes {@link #withChanges}. */
     public NamespaceSpec withParticipants() {
         return withChanges().toBuilder().rooms(rooms.withParticipants(true)).build();
     }
@@ -234,13 +234,13 @@ public record NamespaceSpec(
             return this;
         }
 
-        /** Whether messages can be changed. It cannot be switched off later. Needs feature level 7. */
+        /** Whether messages can be changed. It cannot be switched off later. */
         public Builder changes(boolean changes) {
             this.changes = Optional.of(changes);
             return this;
         }
 
-        /** Sets the named room options and keeps the others. Needs feature level 8. */
+        /** Sets the named room options and keeps the others. */
         public Builder rooms(RoomOptions rooms) {
             this.rooms = this.rooms.overriddenBy(rooms);
             return this;

@@ -6,8 +6,8 @@ public enum PayloadFormat {
     DEFAULT,
     /** Any bytes. */
     ANY,
-    /** One JSON value in UTF-8. Recommended where browsers subscribe. Needs feature level 3. */
+    /** One JSON value in UTF-8. Recommended where browsers subscribe. */
     JSON,
-    /** One JSON object in UTF-8. Needs feature level 3. */
+    /** One JSON object in UTF-8. */
     JSON_OBJECT
 }

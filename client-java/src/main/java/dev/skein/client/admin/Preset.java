@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Safe options for a kind of product: changes, JSON payloads, a message size, and all {@link RoomOptions}. A preset
- * sets no retention, and options that are given with it take precedence. Needs feature level 8.
+ * sets no retention, and options that are given with it take precedence.
  */
 public enum Preset {
     /** Many rooms, each with up to some thousand members who all write. */

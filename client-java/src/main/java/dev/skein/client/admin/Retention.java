@@ -9,9 +9,8 @@ import java.time.Duration;
  * @param bytesPerChannel bytes of message bodies per channel
  * @param messagesPerChannel messages per channel
  * @param forgetChannelsAfter how long after its last message a channel that retains nothing is forgotten. New and
- *     forgotten channels then start above every serial that their shard has forgotten, not at 1. Needs feature level 2
- * @param latestPerKey whether a message with a key replaces the earlier one with that key in its channel. Needs feature
- *     level 4
+ *     forgotten channels then start above every serial that their shard has forgotten, not at 1.
+ * @param latestPerKey whether a message with a key replaces the earlier one with that key in its channel.
  */
 public record Retention(
         Duration age,

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * A namespace's limits for users, and how its rooms keep their state. Zero and false mean off. What is empty is off in
- * a new namespace, and stays as it is in a change. Needs feature level 8.
+ * a new namespace, and stays as it is in a change.
  *
  * @param userConnectionsMax connections of a user on one node, if their token has a permission in the namespace
  * @param userWritesPerSecond messages and changes of a user through one node

@@ -41,7 +41,7 @@ public interface Erasure {
 
     /**
      * Revokes a user's tokens, and erases their messages, changes, read markers and presence in all namespaces. Needs
-     * feature level 7, the permission ADMIN, and DELETE on all channels. It is safe to repeat.
+     * the permission ADMIN, and DELETE on all channels. It is safe to repeat.
      *
      * @param cursor of the last report of an interrupted erasure; empty: begin
      * @param timeout for how long it waits for nodes without any progress; the report then names them

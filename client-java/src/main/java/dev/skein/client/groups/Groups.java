@@ -3,7 +3,7 @@ package dev.skein.client.groups;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Operations on consumer groups. They need feature level 6, and fail with a {@code SkeinException}. */
+/** Operations on consumer groups. They fail with a {@code SkeinException}. */
 public interface Groups {
     /**
      * Creates a group, and completes once its start is fixed in every shard. Fails with {@code ALREADY_EXISTS} if the
@@ -30,10 +30,7 @@ public interface Groups {
 
     CompletableFuture<Group> resume(String name);
 
-    /** Changes the settings that are set in {@code webhook}, and keeps the others and the progress. */
-    CompletableFuture<Group> updateWebhook(String name, Webhook webhook);
-
-    /** Changes some settings, and keeps the others and the progress. Needs feature level 7. */
+    /** Changes some settings, and keeps the others and the progress. */
     CompletableFuture<Group> update(String name, GroupUpdate update);
 
     /** Delivers all failing messages now; see {@link #retry(String, String, long)}. */
@@ -42,7 +39,7 @@ public interface Groups {
     }
 
     /**
-     * Delivers failing messages now, without using an attempt. Needs feature level 7.
+     * Delivers failing messages now, without using an attempt.
      *
      * @param channel empty: all channels
      * @param serial 0: all failing messages of the channel
@@ -52,7 +49,7 @@ public interface Groups {
 
     /**
      * Gives up on a failing message. It becomes a dead letter, or counts as done if the group has no dead-letter
-     * channel. Fails with {@code NOT_FOUND} unless the message is failing. Needs feature level 7.
+     * channel. Fails with {@code NOT_FOUND} unless the message is failing.
      */
     CompletableFuture<Void> skip(String name, String channel, long serial);
 

@@ -50,7 +50,9 @@ record FixtureCombinations(Fixture fixture, FixtureCluster cluster, SkeinClient 
                 .update(tag + RESTORED, GroupUpdate.none().withLease(Duration.ofMinutes(2)))
                 .join();
         Webhook rotated = Webhook.to(FixtureGroups.WEBHOOK_URL + tag).withSecret("whsec_" + "A".repeat(32));
-        client.groups().updateWebhook(tag + "-webhook", rotated).join();
+        client.groups()
+                .update(tag + "-webhook", GroupUpdate.none().withWebhook(rotated))
+                .join();
         client.admin().revokeToken(tag + "-logout", TOKEN_EXPIRY).join();
     }
 

@@ -74,12 +74,8 @@ public final class Failures {
         return new SkeinException(Reason.UNAVAILABLE, text, RetryAdvice.SAFE, Map.of());
     }
 
-    /** Why a stream that was meant to stay open has ended. A node of an earlier release does not know its RPC. */
+    /** Why a stream that was meant to stay open has ended. */
     public static SkeinException ofStream(Status status, Metadata trailers) {
-        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            String text = "the node runs a release without this feature";
-            return new SkeinException(Reason.FEATURE_LEVEL_TOO_LOW, text, RetryAdvice.NEVER, Map.of());
-        }
         return status.isOk()
                 ? new SkeinException(Reason.UNAVAILABLE, "the node ended the stream", false)
                 : of(status.asRuntimeException(trailers));

@@ -349,7 +349,7 @@ public final class SubscriptionState {
             return false;
         }
         position = message.position();
-        // A server skips these itself, but not after a resume by position, and older servers never do.
+        // A server skips these itself, but not after a resume by position.
         if (options.start() instanceof StartPoint.Since since
                 && stored.getTimeMs() < since.time().toEpochMilli()) {
             skipped = true;

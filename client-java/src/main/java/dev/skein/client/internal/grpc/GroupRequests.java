@@ -6,7 +6,6 @@ import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
 import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Groups;
-import dev.skein.client.groups.Webhook;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.DeleteGroupRequest;
@@ -22,7 +21,6 @@ import dev.skein.proto.admin.v1.PauseGroupRequest;
 import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
 import dev.skein.proto.admin.v1.UpdateGroupRequest;
-import dev.skein.proto.admin.v1.UpdateWebhookRequest;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -102,15 +100,6 @@ public final class GroupRequests implements Groups {
         ResumeGroupRequest request =
                 ResumeGroupRequest.newBuilder().setName(name).build();
         return change(true, (stub, response) -> stub.resumeGroup(request, response));
-    }
-
-    @Override
-    public CompletableFuture<Group> updateWebhook(String name, Webhook webhook) {
-        UpdateWebhookRequest request = UpdateWebhookRequest.newBuilder()
-                .setName(name)
-                .setWebhook(GroupValues.webhook(webhook))
-                .build();
-        return change(true, (stub, response) -> stub.updateWebhook(request, response));
     }
 
     @Override

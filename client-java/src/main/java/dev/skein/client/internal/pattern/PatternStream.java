@@ -147,7 +147,7 @@ final class PatternStream {
     private boolean isFinal(SkeinException cause) {
         return switch (cause.reason()) {
             case POSITION_LOST, WRONG_EPOCH, FUTURE_POSITION -> true;
-            case NAMESPACE_RESTORING, FEATURE_LEVEL_TOO_LOW -> received == null;
+            case NAMESPACE_RESTORING -> received == null;
             case UNKNOWN_NAMESPACE -> received == null || cause.metadata().containsKey("deleted");
             default -> cause.advice() == RetryAdvice.NEVER;
         };
