@@ -2,11 +2,8 @@ package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
-import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
-import dev.skein.client.recovery.Recovery;
-import dev.skein.client.topology.Regions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -151,15 +148,6 @@ public interface SkeinClient extends AutoCloseable {
 
     /** Waiting until deleted data has left the files of every node. */
     Erasure erasure();
-
-    /** The balancer, which moves replicas and leaders between nodes. */
-    Balancer balancer();
-
-    /** Adding and removing regions. */
-    Regions regions();
-
-    /** Forced recovery from the permanent loss of a quorum. */
-    Recovery recovery();
 
     /** Where this client would be sent now, best first. */
     CompletableFuture<Routes> routes();

@@ -2,17 +2,17 @@ package dev.skein.cli.balancer;
 
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.balancer.Balancer;
-import dev.skein.client.balancer.BalancerChange;
-import dev.skein.client.balancer.BalancerStatus;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
+import dev.skein.proto.admin.v1.BalancerGrpc;
+import dev.skein.proto.admin.v1.BalancerState;
+import dev.skein.proto.admin.v1.BalancerStatus;
+import dev.skein.proto.admin.v1.ConfigureBalancerRequest;
+import dev.skein.proto.admin.v1.GetBalancerRequest;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,14 +65,14 @@ public final class BalancerCommand implements Runnable {
                     String wait)
             throws InterruptedException {
         if (wait == null) {
-            call(cluster, Balancer::status);
+            call(cluster, BalancerCommand::fetch);
             return ExitCode.OK;
         }
         Duration timeout = Durations.parse("--wait", wait);
         try (SkeinClient client = cluster.connect()) {
-            BalancerStatus last = awaitBalance(client.balancer(), timeout, cluster.output());
+            BalancerStatus last = awaitBalance(new OperatorCalls(client), timeout, cluster.output());
             print(cluster.output(), last);
-            if (last.state() == BalancerStatus.State.BALANCED) {
+            if (last.getState() == BalancerState.BALANCER_STATE_BALANCED) {
                 return ExitCode.OK;
             }
             cluster.output().note("skein: the cluster is not balanced");
@@ -80,22 +80,21 @@ public final class BalancerCommand implements Runnable {
         }
     }
 
-    /** Returns the last status. Does not wait for a balancer that is off or paused. */
-    private static BalancerStatus awaitBalance(Balancer balancer, Duration timeout, Output output)
+    /** Returns the last status. Does not wait for a balancer that is paused. */
+    private static BalancerStatus awaitBalance(OperatorCalls calls, Duration timeout, Output output)
             throws InterruptedException {
         long start = System.nanoTime();
         long unbalanced = start;
         String shown = "";
         while (true) {
-            BalancerStatus status = BlockingClient.await(balancer.status());
+            BalancerStatus status = fetch(calls);
             long now = System.nanoTime();
-            if (status.state() != BalancerStatus.State.BALANCED) {
+            if (status.getState() != BalancerState.BALANCER_STATE_BALANCED) {
                 unbalanced = now;
             }
             if (now - unbalanced >= STEADY.toNanos()
                     || Duration.ofNanos(now - start).compareTo(timeout) >= 0
-                    || status.state() == BalancerStatus.State.OFF
-                    || status.state() == BalancerStatus.State.PAUSED) {
+                    || status.getState() == BalancerState.BALANCER_STATE_PAUSED) {
                 return status;
             }
             String summary = BalancerFormat.summary(status);
@@ -111,12 +110,12 @@ public final class BalancerCommand implements Runnable {
             name = "pause",
             description = "Starts no more moves, except for the removal of a node or region. Moves under way finish.")
     void pause(@Mixin ClusterOptions cluster) {
-        call(cluster, Balancer::pause);
+        configure(cluster, ConfigureBalancerRequest.newBuilder().setPaused(true));
     }
 
     @Command(name = "resume", description = "Ends a pause.")
     void resume(@Mixin ClusterOptions cluster) {
-        call(cluster, Balancer::resume);
+        configure(cluster, ConfigureBalancerRequest.newBuilder().setPaused(false));
     }
 
     @Command(name = "set", description = "Changes settings for the whole cluster.")
@@ -136,15 +135,27 @@ public final class BalancerCommand implements Runnable {
                     @Nullable
                     String deadAfter) {
         Checks.check(movesMax != null || deadAfter != null, "options", "none given", "--moves-max or --dead-after");
-        BalancerChange change = new BalancerChange(
-                movesMax == null ? OptionalInt.empty() : OptionalInt.of(movesMax),
-                Optional.ofNullable(deadAfter).map(text -> Durations.parse("--dead-after", text)));
-        call(cluster, balancer -> balancer.configure(change));
+        ConfigureBalancerRequest.Builder change = ConfigureBalancerRequest.newBuilder();
+        if (movesMax != null) {
+            change.setMovesMax(movesMax);
+        }
+        if (deadAfter != null) {
+            change.setDeadAfterMs(TimeUnit.MILLISECONDS.convert(Durations.parse("--dead-after", deadAfter)));
+        }
+        configure(cluster, change);
     }
 
-    private static void call(ClusterOptions cluster, Function<Balancer, CompletableFuture<BalancerStatus>> request) {
+    private static BalancerStatus fetch(OperatorCalls calls) {
+        return calls.call(BalancerGrpc.getGetBalancerMethod(), GetBalancerRequest.getDefaultInstance());
+    }
+
+    private static void configure(ClusterOptions cluster, ConfigureBalancerRequest.Builder change) {
+        call(cluster, calls -> calls.call(BalancerGrpc.getConfigureBalancerMethod(), change.build()));
+    }
+
+    private static void call(ClusterOptions cluster, Function<OperatorCalls, BalancerStatus> request) {
         try (SkeinClient client = cluster.connect()) {
-            print(cluster.output(), BlockingClient.await(request.apply(client.balancer())));
+            print(cluster.output(), request.apply(new OperatorCalls(client)));
         }
     }
 
@@ -153,7 +164,7 @@ public final class BalancerCommand implements Runnable {
             output.print(BalancerFormat.json(status), "");
             return;
         }
-        output.line(BalancerFormat.settings(status.settings()));
+        output.line(BalancerFormat.settings(status.getSettings()));
         BalancerFormat.lines(status).forEach(output::line);
     }
 }

@@ -1,15 +1,15 @@
 package dev.skein.cli.operate;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.admin.NamespaceChange;
-import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.PlanQuery;
-import dev.skein.client.admin.PlanReport;
-import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Sizes;
+import dev.skein.proto.admin.v1.AddedNode;
+import dev.skein.proto.admin.v1.PlanRequest;
+import dev.skein.proto.admin.v1.PlanResponse;
+import dev.skein.proto.admin.v1.SurvivalGoal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -75,37 +75,37 @@ public final class PlanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PlanQuery query = query();
+        PlanRequest request = request();
         try (SkeinClient client = cluster.connect()) {
-            PlanReport report = BlockingClient.await(client.admin().plan(query));
+            PlanResponse report = BlockingClient.await(new OperatorCalls(client).plan(request));
             PlanFormat.print(cluster.output(), report, listsMoves);
-            return report.hasRoom() ? 0 : 1;
+            return PlanFormat.hasRoom(report) ? 0 : 1;
         }
     }
 
-    private PlanQuery query() {
+    private PlanRequest request() {
         Checks.check(created == null || altered == null, "--alter", String.valueOf(altered), "either it or --create");
         Checks.check(created != null || shards == 0, "--shards", shards, "only with --create");
-        PlanQuery query = new PlanQuery(
-                addedNodes.stream().map(PlanCommand::addedNode).toList(),
-                List.of(),
-                List.of(),
-                removedNodes,
-                removedRegions,
-                "",
-                lostRegion);
+        PlanRequest.Builder request = PlanRequest.newBuilder()
+                .addAllAddNodes(addedNodes.stream().map(PlanCommand::addedNode).toList())
+                .addAllRemoveNodes(removedNodes)
+                .addAllRemoveRegions(removedRegions)
+                .setLoseRegion(lostRegion);
         if (created != null) {
-            return query.creating(NamespaceSpec.named(created)
-                    .withShards(shards)
-                    .withSurvivalGoal(placement.goal().orElse(SurvivalGoal.DEFAULT))
-                    .withHomeRegion(placement.home().orElse(""))
-                    .withRegions(placement.regions().orElse(List.of())));
+            request.addCreateNamespacesBuilder()
+                    .setName(created)
+                    .setShards(shards)
+                    .setSurvivalGoal(goal())
+                    .setHomeRegion(placement.home().orElse(""))
+                    .addAllRegions(placement.regions().orElse(List.of()));
+            return request.build();
         }
         if (altered != null) {
-            NamespaceChange change = NamespaceChange.of(altered);
-            change = placement.goal().map(change::withSurvivalGoal).orElse(change);
-            change = placement.home().map(change::withHomeRegion).orElse(change);
-            return query.altering(placement.regions().map(change::withRegions).orElse(change));
+            var change = request.addAlterNamespacesBuilder().setName(altered);
+            placement.goal().ifPresent(_ -> change.setSurvivalGoal(goal()));
+            placement.home().ifPresent(change::setHomeRegion);
+            placement.regions().ifPresent(regions -> change.getResidencyBuilder().addAllRegions(regions));
+            return request.build();
         }
         boolean rehomes = !removedRegions.isEmpty() || !lostRegion.isEmpty();
         Checks.check(
@@ -115,13 +115,28 @@ public final class PlanCommand implements Callable<Integer> {
                 "--alter",
                 "not given",
                 "it or --create, to name the namespace that the options are for");
-        return query.withHomeRegion(placement.home().orElse(""));
+        return request.setHomeRegion(placement.home().orElse("")).build();
     }
 
-    private static PlanQuery.AddedNode addedNode(String text) {
+    private SurvivalGoal goal() {
+        return placement
+                .goal()
+                .map(goal -> switch (goal) {
+                    case ZONE -> SurvivalGoal.SURVIVAL_GOAL_ZONE;
+                    case REGION -> SurvivalGoal.SURVIVAL_GOAL_REGION;
+                    case DEFAULT -> SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED;
+                })
+                .orElse(SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED);
+    }
+
+    private static AddedNode addedNode(String text) {
         Matcher parts = ADDED_NODE.matcher(text);
         Checks.check(parts.matches(), "--add-node", text, "REGION/ZONE or REGION/ZONE=DISK");
         long disk = parts.group(3) == null ? 0 : Sizes.parse("--add-node", parts.group(3));
-        return new PlanQuery.AddedNode(parts.group(1), parts.group(2), disk);
+        return AddedNode.newBuilder()
+                .setRegion(parts.group(1))
+                .setZone(parts.group(2))
+                .setDiskBytes(disk)
+                .build();
     }
 }

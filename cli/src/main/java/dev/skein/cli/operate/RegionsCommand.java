@@ -3,12 +3,16 @@ package dev.skein.cli.operate;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.topology.Region;
-import dev.skein.client.topology.RegionRemoval;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
+import dev.skein.proto.admin.v1.AddRegionRequest;
+import dev.skein.proto.admin.v1.ListRegionsRequest;
+import dev.skein.proto.admin.v1.Region;
+import dev.skein.proto.admin.v1.RemoveRegionRequest;
+import dev.skein.proto.admin.v1.RemoveRegionResponse;
+import dev.skein.proto.admin.v1.TopologyGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +50,7 @@ public final class RegionsCommand implements Runnable {
     @Command(name = "list", description = "Prints the regions in order of preference.")
     void list(@Mixin ClusterOptions cluster) {
         try (SkeinClient client = cluster.connect()) {
-            print(BlockingClient.await(client.regions().list()), cluster.output());
+            print(regions(client), cluster.output());
         }
     }
 
@@ -55,7 +59,8 @@ public final class RegionsCommand implements Runnable {
             @Mixin ClusterOptions cluster,
             @Parameters(paramLabel = "REGION", description = "The region.") String region) {
         try (SkeinClient client = cluster.connect()) {
-            BlockingClient.await(client.regions().add(region));
+            var request = AddRegionRequest.newBuilder().setName(region).build();
+            new OperatorCalls(client).call(TopologyGrpc.getAddRegionMethod(), request);
             cluster.output()
                     .print(Json.of("added", region), region + " is a region of the cluster; its nodes can join");
         }
@@ -86,18 +91,22 @@ public final class RegionsCommand implements Runnable {
         long start = System.nanoTime();
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
-            List<String> known = BlockingClient.await(client.regions().list()).stream()
-                    .map(Region::name)
+            List<String> known = regions(client).stream()
+                    .map(Region::getName)
                     .toList();
             Checks.check(known.contains(region), "REGION", region, "one of " + String.join(", ", known));
-            RegionRemoval told = null;
+            RemoveRegionRequest request = RemoveRegionRequest.newBuilder()
+                    .setName(region)
+                    .setHomeRegion(home)
+                    .build();
+            RemoveRegionResponse told = null;
             while (true) {
-                RegionRemoval now = BlockingClient.await(client.regions().remove(region, home));
+                RemoveRegionResponse now = new OperatorCalls(client).call(TopologyGrpc.getRemoveRegionMethod(), request);
                 if (!now.equals(told)) {
                     told = now;
                     print(region, now, output);
                 }
-                if (now.removed()) {
+                if (now.getRemoved()) {
                     return ExitCode.OK;
                 }
                 if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) > 0) {
@@ -109,30 +118,36 @@ public final class RegionsCommand implements Runnable {
         }
     }
 
-    private static void print(String region, RegionRemoval now, Output output) {
+    private static List<Region> regions(SkeinClient client) {
+        return new OperatorCalls(client)
+                .call(TopologyGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance())
+                .getRegionsList();
+    }
+
+    private static void print(String region, RemoveRegionResponse now, Output output) {
         output.print(
                 Json.of(
                         "region", region,
-                        "removed", now.removed(),
-                        "nodesLeft", now.nodesLeft(),
-                        "shardsLeft", now.shardsLeft(),
-                        "sessionsLeft", now.sessionsLeft()),
-                now.removed()
+                        "removed", now.getRemoved(),
+                        "nodesLeft", now.getNodesLeftList(),
+                        "shardsLeft", now.getShardsLeft(),
+                        "sessionsLeft", now.getSessionsLeft()),
+                now.getRemoved()
                         ? region + " is removed; stop its processes"
-                        : "still in " + region + ": " + now.nodesLeft().size() + " nodes, " + now.shardsLeft()
-                                + " shards, " + now.sessionsLeft() + " sessions");
+                        : "still in " + region + ": " + now.getNodesLeftList().size() + " nodes, " + now.getShardsLeft()
+                                + " shards, " + now.getSessionsLeft() + " sessions");
     }
 
     private static void print(List<Region> regions, Output output) {
         var table = new Output.Table("REGION", "STATE", "NODES", "ZONES", "REPLICAS", "HOME OF");
         for (Region region : regions) {
             table.row(
-                    region.name(),
-                    region.leaving() ? "leaving" : "active",
-                    region.nodes().size(),
-                    region.zones().size(),
-                    region.replicas(),
-                    region.homeOf().isEmpty() ? "-" : String.join(",", region.homeOf()));
+                    region.getName(),
+                    region.getLeaving() ? "leaving" : "active",
+                    region.getNodesList().size(),
+                    region.getZonesList().size(),
+                    region.getReplicas(),
+                    region.getHomeOfList().isEmpty() ? "-" : String.join(",", region.getHomeOfList()));
         }
         output.print(
                 Json.of("regions", regions.stream().map(RegionsCommand::json).toList()), table);
@@ -140,11 +155,11 @@ public final class RegionsCommand implements Runnable {
 
     private static Map<String, Object> json(Region region) {
         return Json.of(
-                "name", region.name(),
-                "nodes", region.nodes(),
-                "zones", region.zones(),
-                "homeOf", region.homeOf(),
-                "replicas", region.replicas(),
-                "leaving", region.leaving());
+                "name", region.getName(),
+                "nodes", region.getNodesList(),
+                "zones", region.getZonesList(),
+                "homeOf", region.getHomeOfList(),
+                "replicas", region.getReplicas(),
+                "leaving", region.getLeaving());
     }
 }

@@ -3,10 +3,13 @@ package dev.skein.cli.operate;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.Admin;
 import dev.skein.core.text.Durations;
+import dev.skein.proto.admin.v1.CancelNodeRemovalRequest;
+import dev.skein.proto.admin.v1.TopologyGrpc;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -47,7 +50,8 @@ public final class RemoveCommand implements Callable<Integer> {
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
             if (cancel) {
-                BlockingClient.await(client.regions().cancelNodeRemoval(node));
+                var request = CancelNodeRemovalRequest.newBuilder().setNode(node).build();
+                new OperatorCalls(client).call(TopologyGrpc.getCancelNodeRemovalMethod(), request);
                 output.print(Json.of("node", node, "removed", false), node + " stays in the cluster");
                 return 0;
             }

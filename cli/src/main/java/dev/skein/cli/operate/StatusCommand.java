@@ -4,14 +4,18 @@ import dev.skein.cli.balancer.BalancerFormat;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.ClusterStatus;
 import dev.skein.client.admin.SurvivalGoal;
-import dev.skein.client.balancer.BalancerStatus;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.BalancerStatus;
+import dev.skein.proto.admin.v1.StatusRequest;
+import dev.skein.proto.admin.v1.StatusResponse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,11 +56,15 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() {
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
-            ClusterStatus status = BlockingClient.await(client.admin().status(shards));
+            StatusRequest request = StatusRequest.newBuilder().setShards(shards).build();
+            StatusResponse response = new OperatorCalls(client).call(AdminGrpc.getStatusMethod(), request);
+            ClusterStatus status = OperatorCalls.clusterStatus(response);
+            Optional<BalancerStatus> balancer =
+                    response.hasBalancer() ? Optional.of(response.getBalancer()) : Optional.empty();
             if (output.json()) {
-                output.print(json(status), "");
+                output.print(json(status, balancer), "");
             } else {
-                print(output, status);
+                print(output, status, balancer);
             }
             if (check == null) {
                 return 0;
@@ -68,7 +76,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(Output output, ClusterStatus status) {
+    private static void print(Output output, ClusterStatus status, Optional<BalancerStatus> balancer) {
         output.line("cluster " + status.clusterName() + " (" + status.clusterId() + "), reported by "
                 + status.answeredBy());
         output.line(featureLevel(status));
@@ -80,9 +88,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .filter(node -> node.catchUp().shards() > 0)
                 .map(StatusCommand::catchUpLine)
                 .forEach(output::line);
-        status.balancer()
-                .filter(balancer -> balancer.state() != BalancerStatus.State.OFF)
-                .ifPresent(balancer -> BalancerFormat.lines(balancer).forEach(output::line));
+        balancer.map(BalancerFormat::lines).orElse(List.of()).forEach(output::line);
         output.line("");
         namespaces(status).lines().forEach(output::line);
         for (ClusterStatus.NamespaceHealth namespace : status.namespaces()) {
@@ -229,7 +235,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private static Map<String, Object> json(ClusterStatus status) {
+    private static Map<String, Object> json(ClusterStatus status, Optional<BalancerStatus> balancer) {
         return Json.of(
                 "clusterId",
                 status.clusterId(),
@@ -252,7 +258,7 @@ public final class StatusCommand implements Callable<Integer> {
                 "problems",
                 StatusFindings.all(status),
                 "balancer",
-                status.balancer().map(BalancerFormat::json).orElse(Map.of()));
+                balancer.map(BalancerFormat::json).orElse(Map.of()));
     }
 
     private static Map<String, Object> node(ClusterStatus.Node node) {

@@ -3,14 +3,13 @@ package dev.skein.cli.recovery;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.options.Confirmation;
 import dev.skein.cli.output.Output;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.recovery.Recovery;
-import dev.skein.client.recovery.RecoveryReport;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.proto.admin.v1.RecoverRequest;
+import dev.skein.proto.admin.v1.RecoverResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -56,32 +55,37 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Output output = cluster.output();
-        RecoveryRequest request = new RecoveryRequest(lostNodes, lostRegions, Optional.ofNullable(homeRegion));
+        RecoverRequest request = RecoverRequest.newBuilder()
+                .addAllLostNodes(lostNodes)
+                .addAllLostRegions(lostRegions)
+                .setHomeRegion(homeRegion == null ? "" : homeRegion)
+                .build();
+        RecoverRequest preview = request.toBuilder().setDryRun(true).build();
         try (SkeinClient client = cluster.connect()) {
-            Recovery recovery = client.recovery();
-            RecoveryReport plan = BlockingClient.await(recovery.preview(request));
-            if (dryRun || plan.changesNothing()) {
+            OperatorCalls calls = new OperatorCalls(client);
+            RecoverResponse plan = BlockingClient.await(calls.recover(preview));
+            if (dryRun || ReportFormat.changesNothing(plan)) {
                 new ReportFormat(plan, dryRun).print(output);
                 return 0;
             }
             requireNamed(plan);
             confirmation.require(new ReportFormat(plan, true).lines(), "Fence the lost nodes and force the recovery?");
-            int left = plan.shards().size() + plan.shardsLeft();
+            int left = plan.getShardsCount() + plan.getShardsLeft();
             do {
                 output.note("recovering; " + left + " shards to go");
-                RecoveryReport done = BlockingClient.await(recovery.recover(request));
+                RecoverResponse done = BlockingClient.await(calls.recover(request));
                 new ReportFormat(done, false).print(output);
-                left = done.shardsLeft();
+                left = done.getShardsLeft();
             } while (left > 0);
             return 0;
         }
     }
 
     /** A node that does not respond may only be slow, so it is never declared lost by default. */
-    private void requireNamed(RecoveryReport plan) {
-        if (lostNodes.isEmpty() && lostRegions.isEmpty() && !plan.lostNodes().isEmpty()) {
+    private void requireNamed(RecoverResponse plan) {
+        if (lostNodes.isEmpty() && lostRegions.isEmpty() && !plan.getLostNodesList().isEmpty()) {
             throw new IllegalArgumentException("--lost: not given (expected: the nodes that are gone for good; "
-                    + String.join(",", plan.lostNodes()) + " do not respond); nothing was changed");
+                    + String.join(",", plan.getLostNodesList()) + " do not respond); nothing was changed");
         }
     }
 }

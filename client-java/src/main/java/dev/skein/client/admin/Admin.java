@@ -114,12 +114,6 @@ public interface Admin {
     CompletableFuture<Void> revokeSubject(String subject);
 
     /**
-     * A dry run: what the changes would move, and whether the nodes have room. It changes nothing, and fails as the
-     * changes themselves would.
-     */
-    CompletableFuture<PlanReport> plan(PlanQuery query);
-
-    /**
      * How far a removal has come.
      *
      * @param removed the node is no member any more, and its process can be stopped

@@ -1,8 +1,6 @@
 package dev.skein.client.admin;
 
-import dev.skein.client.balancer.BalancerStatus;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The cluster as one node knows it.
@@ -14,7 +12,6 @@ import java.util.Optional;
  * @param namespaces all namespaces
  * @param control the control group, as a shard
  * @param featureLevel the committed feature level of the cluster
- * @param balancer what the balancer is doing; empty if the node that answered runs none
  * @param warnings risky settings of the node that answered
  */
 public record ClusterStatus(
@@ -25,7 +22,6 @@ public record ClusterStatus(
         List<NamespaceHealth> namespaces,
         Shard control,
         int featureLevel,
-        Optional<BalancerStatus> balancer,
         List<String> warnings) {
 
     public ClusterStatus {

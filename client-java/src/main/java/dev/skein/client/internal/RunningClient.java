@@ -35,7 +35,6 @@ import dev.skein.client.Unread;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
-import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.internal.backup.RunningBackups;
@@ -59,14 +58,12 @@ import dev.skein.client.internal.core.Summaries;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
-import dev.skein.client.internal.grpc.BalancerRequests;
 import dev.skein.client.internal.grpc.DedicatedStream;
 import dev.skein.client.internal.grpc.DeletionRequests;
+import dev.skein.client.internal.grpc.EncodedCalls;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.GroupRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
-import dev.skein.client.internal.grpc.RecoveryRequests;
-import dev.skein.client.internal.grpc.RegionRequests;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.grpc.RouteFinder;
 import dev.skein.client.internal.grpc.SessionChannel;
@@ -77,8 +74,6 @@ import dev.skein.client.internal.pattern.PatternContext;
 import dev.skein.client.internal.pattern.PatternSubscriptions;
 import dev.skein.client.internal.rooms.RoomListStreams;
 import dev.skein.client.internal.rooms.RoomRequests;
-import dev.skein.client.recovery.Recovery;
-import dev.skein.client.topology.Regions;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ConsumersGrpc;
@@ -448,24 +443,14 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         return new AdminRequests(requests, callbacks, settings.requestTimeout(), Optional.of(endpoint));
     }
 
-    @Override
-    public Balancer balancer() {
-        return new BalancerRequests(adminCalls());
+    /** For the CLI, which builds and reads the protos of operator calls itself. */
+    public EncodedCalls encodedCalls() {
+        return new EncodedCalls(adminCalls());
     }
 
     @Override
     public Groups groups() {
         return new GroupRequests(adminCalls());
-    }
-
-    @Override
-    public Regions regions() {
-        return new RegionRequests(adminCalls());
-    }
-
-    @Override
-    public Recovery recovery() {
-        return new RecoveryRequests(adminCalls());
     }
 
     @Override

@@ -7,11 +7,13 @@ import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.proto.admin.v1.RecoverRequest;
+import dev.skein.proto.admin.v1.RecoveryGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes a second cluster, whose only survivor was recovered by force and lacks a message. Its backup has one increment
@@ -47,10 +49,13 @@ final class FixtureRecovery {
         }
         try (FixtureCluster cluster = FixtureCluster.start(fixture, SURVIVOR);
                 SkeinClient client = cluster.connect()) {
-            RecoveryRequest request = RecoveryRequest.ofNodes(LOST.toArray(String[]::new));
+            RecoverRequest request =
+                    RecoverRequest.newBuilder().addAllLostNodes(LOST).build();
             eventually(
                     Duration.ofMinutes(2),
-                    () -> client.recovery().recover(request).join());
+                    () -> RecoveryGrpc.newBlockingStub(cluster.first().channel())
+                            .withDeadlineAfter(2, TimeUnit.MINUTES)
+                            .recover(request));
             cluster.awaitLeaders();
             publish(client, "new");
             backUp(client, fixture);

@@ -6,7 +6,7 @@ import static dev.skein.systemtests.model.nodes.Calls.retry;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
 import dev.skein.client.admin.Admin;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.model.nodes.Calls;
 import dev.skein.systemtests.model.nodes.Node;
 import dev.skein.systemtests.model.nodes.Nodes;
@@ -92,9 +92,8 @@ final class TopologySteps {
                 .filter(channel -> !channel.equals(Model.LETTERS))
                 .map(messages::beginPublish)
                 .toList();
-        RecoveryRequest request =
-                RecoveryRequest.ofNodes(lost.stream().map(Node::id).toArray(String[]::new));
-        Calls.change(() -> nodes.operator().recovery().recover(request));
+        List<String> lostIds = lost.stream().map(Node::id).toList();
+        Calls.change(() -> ForcedRecovery.start(nodes.operator(), lostIds));
         publishes.forEach(Runnable::run);
         for (Node node : lost) {
             nodes.join(node.site());

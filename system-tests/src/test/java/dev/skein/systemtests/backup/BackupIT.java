@@ -39,7 +39,7 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.backup.offline.BackupVerifier;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
@@ -552,7 +552,7 @@ class BackupIT {
 
             eventually(
                     Duration.ofMinutes(2),
-                    () -> await(survivor.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                    () -> await(ForcedRecovery.start(survivor, lost)));
             Position after = publish(survivor, "saved:a", "three").position();
             publish(survivor, "saved:a", "four");
             assertEquals(

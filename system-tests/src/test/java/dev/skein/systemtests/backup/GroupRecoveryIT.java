@@ -25,8 +25,8 @@ import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Webhook;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.LocalStorage;
-import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.core.RestoreLimits;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
@@ -323,7 +323,7 @@ class GroupRecoveryIT {
         cluster.crash(lost);
         eventually(
                 Duration.ofMinutes(2),
-                () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                () -> await(ForcedRecovery.start(client, lost)));
         assertNotEquals(
                 before.position().epoch(), publish("default:b", "b1").position().epoch());
 

@@ -25,8 +25,8 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
-import dev.skein.client.recovery.RecoveryReport;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.proto.admin.v1.RecoverResponse;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,12 +76,12 @@ class RecoveryTimesIT {
                         SkeinException.class, () -> await(client.backups().create(backup, ROOMS)));
                 assertEquals(Reason.READ_NOT_CONFIRMED, stale.reason(), stale::toString);
 
-                RecoveryReport report = recover(client, lost);
+                RecoverResponse report = recover(client, lost);
                 Instant afterRecovery = SingleNodeBackups.moment();
                 await(client.backups().create(backup, ROOMS));
 
-                assertTrue(report.shards().stream()
-                        .noneMatch(shard -> shard.namespace().equals("rooms")));
+                assertTrue(report.getShardsList().stream()
+                        .noneMatch(shard -> shard.getNamespace().equals("rooms")));
                 assertRestricted(client, beforeLoss);
                 assertEquals(
                         OPEN, restore(client, "later", until(afterRecovery)).edge());
@@ -196,11 +196,10 @@ class RecoveryTimesIT {
                 .orElseThrow();
     }
 
-    static RecoveryReport recover(SkeinClient client, List<String> lost) {
-        AtomicReference<RecoveryReport> report = new AtomicReference<>();
-        RecoveryRequest request = RecoveryRequest.ofNodes(lost.toArray(String[]::new));
+    static RecoverResponse recover(SkeinClient client, List<String> lost) {
+        AtomicReference<RecoverResponse> report = new AtomicReference<>();
         eventually(
-                Duration.ofMinutes(2), () -> report.set(await(client.recovery().recover(request))));
+                Duration.ofMinutes(2), () -> report.set(await(ForcedRecovery.start(client, lost))));
         return report.get();
     }
 

@@ -33,7 +33,7 @@ import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ class RestoreAfterRecoveryIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 eventually(
                         Duration.ofMinutes(2),
-                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                        () -> await(ForcedRecovery.start(client, lost)));
                 checkRestores(client, beforeLoss);
             }
         }
@@ -203,7 +203,7 @@ class RestoreAfterRecoveryIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 eventually(
                         Duration.ofMinutes(2),
-                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                        () -> await(ForcedRecovery.start(client, lost)));
                 checkOwnState(client, beforeLoss);
                 await(client.backups()
                         .restore(
@@ -294,7 +294,7 @@ class RestoreAfterRecoveryIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 eventually(
                         Duration.ofMinutes(2),
-                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                        () -> await(ForcedRecovery.start(client, lost)));
                 publish(client, "a", "new");
                 await(client.backups().create(backup, BackupOptions.defaults()));
 
@@ -371,7 +371,7 @@ class RestoreAfterRecoveryIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 eventually(
                         Duration.ofMinutes(2),
-                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                        () -> await(ForcedRecovery.start(client, lost)));
                 checkBothNamespaces(client, beforeLoss);
             }
         }
@@ -448,7 +448,7 @@ class RestoreAfterRecoveryIT {
                 }
                 eventually(
                         Duration.ofMinutes(2),
-                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                        () -> await(ForcedRecovery.start(client, lost)));
                 checkJoinedHistory(client, before);
             }
         }

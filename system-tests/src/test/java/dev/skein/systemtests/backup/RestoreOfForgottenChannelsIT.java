@@ -16,7 +16,7 @@ import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ class RestoreOfForgottenChannelsIT {
             try (SkeinClient client = connect(cluster, survivor)) {
                 eventually(
                         Duration.ofMinutes(2),
-                        () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+                        () -> await(ForcedRecovery.start(client, lost)));
                 checkRestores(client, beforeLoss);
             }
         }

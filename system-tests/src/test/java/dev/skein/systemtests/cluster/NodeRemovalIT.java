@@ -7,21 +7,26 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Admin;
-import dev.skein.client.balancer.BalancerChange;
-import dev.skein.client.topology.Region;
-import dev.skein.client.topology.Regions;
+import dev.skein.proto.admin.v1.AddRegionRequest;
+import dev.skein.proto.admin.v1.BalancerGrpc;
+import dev.skein.proto.admin.v1.ConfigureBalancerRequest;
+import dev.skein.proto.admin.v1.ListRegionsRequest;
+import dev.skein.proto.admin.v1.Region;
+import dev.skein.proto.admin.v1.RemoveRegionRequest;
+import dev.skein.proto.admin.v1.RemoveRegionResponse;
+import dev.skein.proto.admin.v1.TopologyGrpc;
 import dev.skein.server.runtime.startup.StartException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +59,8 @@ class NodeRemovalIT {
             publishEverywhere(client);
             Admin admin = client.admin();
 
-            client.balancer().configure(BalancerChange.none().withMovesMax(1)).join();
+            var oneMove = ConfigureBalancerRequest.newBuilder().setMovesMax(1).build();
+            new OperatorCalls(client).call(BalancerGrpc.getConfigureBalancerMethod(), oneMove);
             assertTrue(admin.removeNode("us-d").join().shardsLeft() > 0, "it holds replicas");
             AtomicBoolean drainedEarly = new AtomicBoolean();
             eventually(Duration.ofSeconds(90), () -> {
@@ -91,18 +97,19 @@ class NodeRemovalIT {
                         .publishTimeout(Duration.ofSeconds(20))
                         .build()) {
             publishEverywhere(client);
-            Regions regions = client.regions();
-            eventually(() -> regions.add("af").join());
+            OperatorCalls calls = new OperatorCalls(client);
+            AddRegionRequest add = AddRegionRequest.newBuilder().setName("af").build();
+            eventually(() -> calls.call(TopologyGrpc.getAddRegionMethod(), add));
 
-            regions.remove("us", "ap").join();
+            removeRegion(calls, "us", "ap");
 
             eventually(() -> assertEquals(
                     List.of("eu", "ap", "sa", "af"),
-                    regions.list().join().stream().map(Region::name).toList()));
-            assertTrue(regions.remove("us").join().removed());
+                    regions(calls).stream().map(Region::getName).toList()));
+            assertTrue(removeRegion(calls, "us", "").getRemoved());
             cluster.crash(List.of("us-a"));
             publishEverywhere(client);
-            assertEquals(List.of("default"), regions.list().join().get(1).homeOf());
+            assertEquals(List.of("default"), regions(calls).get(1).getHomeOfList());
             assertEquals(
                     2,
                     client.history(HistoryQuery.oldestFirst(ROOMS.get(0)))
@@ -110,11 +117,20 @@ class NodeRemovalIT {
                             .messages()
                             .size());
 
-            CompletionException refused = assertThrows(
-                    CompletionException.class, () -> regions.remove("eu").join());
-            assertEquals(Reason.UNSAFE_CHANGE, ((SkeinException) refused.getCause()).reason(), refused::getMessage);
-            assertTrue(regions.list().join().stream().noneMatch(Region::leaving));
+            SkeinException refused = assertThrows(SkeinException.class, () -> removeRegion(calls, "eu", ""));
+            assertEquals(Reason.UNSAFE_CHANGE, refused.reason(), refused::getMessage);
+            assertTrue(regions(calls).stream().noneMatch(Region::getLeaving));
         }
+    }
+
+    private static List<Region> regions(OperatorCalls calls) {
+        return calls.call(TopologyGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance())
+                .getRegionsList();
+    }
+
+    private static RemoveRegionResponse removeRegion(OperatorCalls calls, String region, String home) {
+        var request = RemoveRegionRequest.newBuilder().setName(region).setHomeRegion(home);
+        return calls.call(TopologyGrpc.getRemoveRegionMethod(), request.build());
     }
 
     private static boolean drainsWithReplicas(RunningCluster cluster, Admin admin, String node) {

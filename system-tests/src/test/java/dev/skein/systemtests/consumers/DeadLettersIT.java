@@ -18,7 +18,7 @@ import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -166,9 +166,8 @@ class DeadLettersIT {
         eventually(() -> assertEquals("two three", letters.texts("dead3")));
 
         cluster.crash(cluster.nodes("ap"));
-        RecoveryRequest request = RecoveryRequest.ofNodes(
-                cluster.nodes("eu").get(0), cluster.nodes("ap").get(0));
-        eventually(Duration.ofMinutes(2), () -> await(client.recovery().recover(request)));
+        List<String> lost = List.of(cluster.nodes("eu").get(0), cluster.nodes("ap").get(0));
+        eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
         letters.delete(Deletion.of("hit:a", 3));
         assertEquals("two", letters.texts("dead3"));
     }

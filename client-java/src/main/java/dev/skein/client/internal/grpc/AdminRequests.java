@@ -14,8 +14,6 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceContents;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.PlanQuery;
-import dev.skein.client.admin.PlanReport;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.admin.RequiredHook;
 import dev.skein.client.admin.StopCheck;
@@ -39,8 +37,6 @@ import dev.skein.proto.admin.v1.ListKeysRequest;
 import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
 import dev.skein.proto.admin.v1.ListNamespacesResponse;
-import dev.skein.proto.admin.v1.PlanResponse;
-import dev.skein.proto.admin.v1.PlanningGrpc;
 import dev.skein.proto.admin.v1.ReadAuditResponse;
 import dev.skein.proto.admin.v1.RemoveNodeRequest;
 import dev.skein.proto.admin.v1.RemoveNodeResponse;
@@ -73,9 +69,6 @@ import java.util.function.Consumer;
 public final class AdminRequests implements Admin {
 
     private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(5);
-
-    /** The node first waits for every other node's report, which can take longer than one attempt may. */
-    private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(30);
 
     private final AdminCalls calls;
 
@@ -165,17 +158,6 @@ public final class AdminRequests implements Admin {
                     "feature level of the cluster: " + status.featureLevel() + " (expected: "
                             + FeatureLevel.SAFE_DEFAULTS + " for adopting a preset); upgrade every node"));
         }
-    }
-
-    @Override
-    public CompletableFuture<PlanReport> plan(PlanQuery query) {
-        var request = PlanValues.request(query);
-        return this.<PlanResponse>send(
-                        true,
-                        (channel, millis, answer) -> PlanningGrpc.newStub(channel)
-                                .withDeadlineAfter(PLAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                                .plan(request, answer))
-                .thenApply(PlanValues::report);
     }
 
     @Override

@@ -28,7 +28,6 @@ import dev.skein.proto.admin.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /** Translates the admin values between the API and the wire. */
 final class AdminValues {
@@ -148,7 +147,6 @@ final class AdminValues {
                 status.getNamespacesList().stream().map(AdminValues::health).toList(),
                 shard(status.getControl()),
                 Math.max(1, status.getFeatureLevel()),
-                status.hasBalancer() ? Optional.of(BalancerRequests.translate(status.getBalancer())) : Optional.empty(),
                 status.getWarningsList());
     }
 

@@ -28,8 +28,11 @@ public final class Responses<T> implements MethodDescriptor.Marshaller<T> {
 
     /** The method with responses that are left to the caller to decode. */
     static <Q> MethodDescriptor<Q, byte[]> encoded(MethodDescriptor<Q, ?> method) {
-        return method.toBuilder(method.getRequestMarshaller(), new Responses<byte[]>(frame -> frame))
-                .build();
+        return method.toBuilder(method.getRequestMarshaller(), undecoded()).build();
+    }
+
+    static Responses<byte[]> undecoded() {
+        return new Responses<>(frame -> frame);
     }
 
     static <R> Responses<R> aliased(Parser<R> parser) {

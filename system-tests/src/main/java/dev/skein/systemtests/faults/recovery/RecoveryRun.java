@@ -1,9 +1,9 @@
 package dev.skein.systemtests.faults.recovery;
 
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
-import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.local.check.RecoveryHolds.Evidence;
 import dev.skein.local.check.RecoveryHolds.Followed;
 import dev.skein.local.check.RecoveryHolds.Return;
@@ -17,6 +17,7 @@ import dev.skein.local.launch.PlaceName;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.ClusterStartException;
 import dev.skein.local.traffic.Homes;
+import dev.skein.proto.admin.v1.RecoverRequest;
 import dev.skein.systemtests.faults.environment.Pause;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -127,16 +127,17 @@ public final class RecoveryRun {
     /** Recovers past the WAN emulator, and repeats after a failure as an operator would. Returns how long it took. */
     private Duration recover(LocalCluster cluster) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        RecoveryRequest request = new RecoveryRequest(List.of(), lostRegions, Optional.empty());
+        RecoverRequest request =
+                RecoverRequest.newBuilder().addAllLostRegions(lostRegions).build();
+        RecoverRequest preview = request.toBuilder().setDryRun(true).build();
         try (SkeinClient operator = SkeinClient.builder()
                 .endpoints(cluster.endpoints(survivor))
                 .followRoutes(false)
                 .build()) {
-            int shards = repeat(() -> operator.recovery().preview(request), start)
-                    .shards()
-                    .size();
+            OperatorCalls calls = new OperatorCalls(operator);
+            int shards = repeat(() -> calls.recover(preview), start).getShardsCount();
             progress.say("dry run: " + shards + " shards have lost their quorum");
-            repeat(() -> operator.recovery().recover(request), start);
+            repeat(() -> calls.recover(request), start);
             progress.say("recovered");
             return Duration.ofNanos(System.nanoTime() - start);
         }

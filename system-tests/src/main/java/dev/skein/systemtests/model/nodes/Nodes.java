@@ -6,9 +6,12 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 
 import com.codahale.metrics.Gauge;
+import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.ClusterStatus;
-import dev.skein.client.balancer.BalancerStatus;
+import dev.skein.proto.admin.v1.BalancerGrpc;
+import dev.skein.proto.admin.v1.BalancerStatus;
+import dev.skein.proto.admin.v1.GetBalancerRequest;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.embedded.EmbeddedCluster;
 import dev.skein.systemtests.cluster.UserTokens;
@@ -109,8 +112,9 @@ public final class Nodes implements AutoCloseable {
                             .filter(ClusterStatus.Replica::voter)
                             .count(),
                     3L);
-            BalancerStatus balancer = await(operator().balancer().status());
-            expect(balancer.movesRunning() + balancer.movesPending() == 0, "balancer", balancer, "no moves");
+            BalancerStatus balancer = new OperatorCalls(operator())
+                    .call(BalancerGrpc.getGetBalancerMethod(), GetBalancerRequest.getDefaultInstance());
+            expect(balancer.getMovesRunning() + balancer.getMovesPending() == 0, "balancer", balancer, "no moves");
         });
     }
 
