@@ -13,10 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what the sockets of a channel between nodes receive. gRPC reports nothing of a cancelled call's response, or
- * of a compressed block that is incomplete. Needs grpc-netty. Thread-safe.
+ * Counts what the sockets of a channel receive. gRPC reports nothing of a cancelled call's response, or of a frame or
+ * compressed block that is incomplete. Needs grpc-netty. Thread-safe.
  */
 public final class SocketBytes {
     private static final Map<Channel, AtomicLong> RECEIVED = Collections.synchronizedMap(new WeakHashMap<>());
@@ -28,19 +29,27 @@ public final class SocketBytes {
 
     /** Builds a channel from NIO sockets whose bytes are counted. */
     public static ManagedChannel counted(Function<Supplier<SocketChannel>, ManagedChannel> build) {
-        return counted(false, build);
+        return counted(null, build);
     }
 
-    /** The same, and the sockets get a {@link ReceiveWindow}. */
+    /** The same, and the sockets get the {@link ReceiveWindow} of links between nodes. */
     public static ManagedChannel paced(
             NettyChannelBuilder builder, Function<Supplier<SocketChannel>, ManagedChannel> build) {
-        builder.flowControlWindow(ReceiveWindow.INITIAL_BYTES);
-        return counted(true, build);
+        return paced(builder, WINDOW, build);
     }
 
-    private static ManagedChannel counted(boolean paced, Function<Supplier<SocketChannel>, ManagedChannel> build) {
+    /** The same with another window. */
+    public static ManagedChannel paced(
+            NettyChannelBuilder builder,
+            ReceiveWindow window,
+            Function<Supplier<SocketChannel>, ManagedChannel> build) {
+        builder.flowControlWindow(ReceiveWindow.INITIAL_BYTES);
+        return counted(window, build);
+    }
+
+    private static ManagedChannel counted(@Nullable ReceiveWindow window, Function<Supplier<SocketChannel>, ManagedChannel> build) {
         AtomicLong received = new AtomicLong();
-        ManagedChannel channel = build.apply(() -> new CountingSocket(received, paced));
+        ManagedChannel channel = build.apply(() -> new CountingSocket(received, window));
         RECEIVED.put(channel, received);
         return channel;
     }
@@ -59,10 +68,10 @@ public final class SocketBytes {
     private static final class CountingSocket extends NioSocketChannel {
         private final AtomicLong received;
 
-        CountingSocket(AtomicLong received, boolean paced) {
+        CountingSocket(AtomicLong received, @Nullable ReceiveWindow window) {
             this.received = received;
-            if (paced) {
-                WINDOW.addTo(this);
+            if (window != null) {
+                window.addTo(this);
             }
         }
 

@@ -1,5 +1,6 @@
 package dev.skein.client.internal;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -60,6 +61,6 @@ final class Callbacks implements Executor {
 
     private static void stop(ExecutorService threads) {
         threads.shutdown();
-        Uninterruptibly.await(millis -> threads.awaitTermination(millis, TimeUnit.MILLISECONDS), CLOSE_MILLIS_MAX);
+        Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.client.internal;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.skein.client.internal.core.Timers;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -95,7 +96,7 @@ public final class ClientLoop implements Executor {
         turnSoon();
         if (!isCurrentThread()) {
             // Also for a thread that was interrupted: others wait for what these tasks tell them.
-            Uninterruptibly.await(millis -> ended.await(millis, TimeUnit.MILLISECONDS), STOP_MILLIS_MAX);
+            Uninterruptibles.awaitUninterruptibly(ended, STOP_MILLIS_MAX, TimeUnit.MILLISECONDS);
         }
     }
 

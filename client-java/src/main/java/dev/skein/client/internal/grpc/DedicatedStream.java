@@ -2,6 +2,7 @@ package dev.skein.client.internal.grpc;
 
 import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.StreamLink;
+import dev.skein.wire.SocketBytes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -9,12 +10,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /** A stream on its own connection, so that it can finish its work after the session has moved to another node. */
 public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implements StreamLink<Q> {
     private final ManagedChannel channel;
     private final ClientCall<Q, R> call;
-    private final ReceivedBytes received = new ReceivedBytes();
+    private final LongSupplier received;
     private final Executor loop;
     private final Events<R> events;
     private boolean finished;
@@ -22,7 +24,8 @@ public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implemen
 
     private DedicatedStream(
             Transport transport, String endpoint, MethodDescriptor<Q, R> method, Executor loop, Events<R> events) {
-        this.channel = transport.open(endpoint, received);
+        this.channel = transport.openPaced(endpoint);
+        this.received = SocketBytes.counter(channel);
         this.call = channel.newCall(method, CallOptions.DEFAULT);
         this.loop = loop;
         this.events = events;
@@ -48,7 +51,7 @@ public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implemen
 
     @Override
     public long receivedBytes() {
-        return received.count();
+        return received.getAsLong();
     }
 
     @Override

@@ -10,11 +10,14 @@ import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
+import dev.skein.wire.SocketBytes;
 import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +29,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
 
     private final String endpoint;
     private final SessionChannel channel;
-    private final ReceivedBytes received = new ReceivedBytes();
+    private final LongSupplier received;
     private final Executor loop;
     private final Dialer.Events events;
 
@@ -35,7 +38,9 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
 
     private SessionStream(String endpoint, Transport transport, Executor loop, Dialer.Events events) {
         this.endpoint = endpoint;
-        this.channel = new SessionChannel(transport.open(endpoint, received));
+        ManagedChannel connection = transport.openPaced(endpoint);
+        this.channel = new SessionChannel(connection);
+        this.received = SocketBytes.counter(connection);
         this.loop = loop;
         this.events = events;
     }
@@ -68,7 +73,7 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
 
     @Override
     public long receivedBytes() {
-        return received.count();
+        return received.getAsLong();
     }
 
     @Override

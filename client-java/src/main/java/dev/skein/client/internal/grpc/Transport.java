@@ -2,6 +2,7 @@ package dev.skein.client.internal.grpc;
 
 import dev.skein.client.ClientTls;
 import dev.skein.wire.ReceiveWindow;
+import dev.skein.wire.SocketBytes;
 import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
@@ -9,7 +10,6 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.internal.DnsNameResolverProvider;
 import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -77,15 +77,10 @@ public final class Transport implements AutoCloseable {
     }
 
     /** The same for long-lived streams. Responses are paced, so that a large one delays the others little. */
-    ManagedChannel open(String endpoint, ReceivedBytes received) {
-        return builder(endpoint)
-                .flowControlWindow(ReceiveWindow.INITIAL_BYTES)
-                .channelFactory(() -> {
-                    Channel socket = received.newSocket();
-                    WINDOW.addTo(socket);
-                    return socket;
-                })
-                .build();
+    ManagedChannel openPaced(String endpoint) {
+        NettyChannelBuilder builder = builder(endpoint);
+        return SocketBytes.paced(
+                builder, WINDOW, sockets -> builder.channelFactory(sockets::get).build());
     }
 
     private NettyChannelBuilder builder(String endpoint) {
