@@ -70,10 +70,10 @@ import dev.skein.client.internal.grpc.SessionChannel;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
-import dev.skein.client.internal.pattern.PatternContext;
 import dev.skein.client.internal.pattern.PatternSubscriptions;
-import dev.skein.client.internal.rooms.RoomListStreams;
 import dev.skein.client.internal.rooms.RoomRequests;
+import dev.skein.client.internal.stream.ReopeningStreams;
+import dev.skein.client.internal.stream.StreamContext;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ConsumersGrpc;
@@ -140,8 +140,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     private final Optional<SuppliedCredentials> credentials;
     private final Workers workers;
-    private final PatternSubscriptions patterns;
-    private final RoomListStreams roomLists;
+    private final ReopeningStreams streams;
     private final KnownChannels channels = new KnownChannels();
 
     // Of the loop.
@@ -197,9 +196,8 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 counters,
                 DedicatedStream.opener(transport, ConsumersGrpc.getConsumeMethod(), loop),
                 this::publish));
-        PatternContext streams = new PatternContext(loop, timers, callbacks, listeners, random, counters);
-        this.patterns = new PatternSubscriptions(streams, loop::offer);
-        this.roomLists = new RoomListStreams(streams, loop::offer);
+        this.streams = new ReopeningStreams(
+                new StreamContext(loop, timers, callbacks, listeners, random, counters), loop::offer);
     }
 
     private static Callbacks callbacks(ClientSettings settings, String name) {
@@ -382,7 +380,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener) {
-        return patterns.subscribe(pattern, options, listener);
+        return PatternSubscriptions.subscribe(streams, pattern, options, listener);
     }
 
     @Override
@@ -409,7 +407,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public Rooms rooms() {
-        return new RoomRequests(requests, settings.requestTimeout(), this::publish, roomLists, "");
+        return new RoomRequests(requests, settings.requestTimeout(), this::publish, streams, "");
     }
 
     @Override
@@ -544,8 +542,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
             refresh.stop();
             attendance.close(cause);
             workers.abortAll(cause);
-            patterns.close(cause);
-            roomLists.close(cause);
+            streams.close(cause);
             attach.close();
             session.close(cause);
             requests.failAll(cause);
@@ -588,8 +585,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         refresh.expiresIn(link, welcome.getCredentialExpiresInMs());
         if (link instanceof SessionStream stream) {
             attendance.attached(events -> PresenceLink.open(stream.channel(), loop, events));
-            patterns.moveTo(stream.channel());
-            roomLists.moveTo(stream.channel());
+            streams.moveTo(stream.channel());
         }
         refreshWorkers();
         workers.attached(link.endpoint());
@@ -613,8 +609,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         attachedTo = null;
         attendance.detached();
         workers.detached();
-        patterns.moveTo(null);
-        roomLists.moveTo(null);
+        streams.moveTo(null);
         publishBytesMax = PUBLISH_BYTES_DEFAULT;
         routeFinder.stopWatching();
         refresh.stop();

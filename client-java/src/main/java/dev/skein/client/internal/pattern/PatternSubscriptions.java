@@ -3,61 +3,23 @@ package dev.skein.client.internal.pattern;
 import com.google.protobuf.ByteString;
 import dev.skein.client.PatternListener;
 import dev.skein.client.PatternSubscription;
-import dev.skein.client.SkeinException;
 import dev.skein.client.StartPoint;
 import dev.skein.client.SubscribeOptions;
+import dev.skein.client.internal.stream.ReopeningStreams;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
-import io.grpc.Channel;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/** The pattern subscriptions of one client. {@link #subscribe} is thread-safe; the rest belongs to the loop. */
+/** Starts pattern subscriptions. Thread-safe. */
 public final class PatternSubscriptions {
-    private final PatternContext context;
-    private final Predicate<Runnable> offer;
-    private final Set<RunningPatternSubscription> running = new HashSet<>();
-    private @Nullable Channel connection;
+    private PatternSubscriptions() {}
 
-    /** @param offer queues a task for the loop, and returns false once the client is closed */
-    public PatternSubscriptions(PatternContext context, Predicate<Runnable> offer) {
-        this.context = context;
-        this.offer = offer;
-    }
-
-    public PatternSubscription subscribe(String pattern, SubscribeOptions options, PatternListener listener) {
-        RunningPatternSubscription subscription = new RunningPatternSubscription(
-                request(pattern, options.start()), options, listener, context, this::remove);
-        boolean accepted = offer.test(() -> {
-            running.add(subscription);
-            context.counters().subscriptions.incrementAndGet();
-            subscription.stream().moveTo(connection);
-        });
-        if (!accepted) {
-            throw new IllegalStateException("the client was closed");
-        }
+    public static PatternSubscription subscribe(
+            ReopeningStreams streams, String pattern, SubscribeOptions options, PatternListener listener) {
+        var subscription = new RunningPatternSubscription(request(pattern, options.start()), options, listener, streams);
+        streams.open(subscription.stream());
         return subscription;
-    }
-
-    /** The session has this connection now, or none. */
-    public void moveTo(@Nullable Channel session) {
-        connection = session;
-        running.forEach(subscription -> subscription.stream().moveTo(session));
-    }
-
-    public void close(SkeinException cause) {
-        List.copyOf(running).forEach(subscription -> subscription.stream().end(Optional.of(cause)));
-    }
-
-    private void remove(RunningPatternSubscription subscription) {
-        running.remove(subscription);
-        context.counters().subscriptions.decrementAndGet();
     }
 
     private static SubscribePatternRequest request(String pattern, StartPoint start) {

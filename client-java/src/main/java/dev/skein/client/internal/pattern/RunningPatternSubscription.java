@@ -10,6 +10,8 @@ import dev.skein.client.StartPoint;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.internal.core.MessageReader;
 import dev.skein.client.internal.core.Wire;
+import dev.skein.client.internal.stream.ReopeningStreams;
+import dev.skein.client.internal.stream.StreamContext;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.PatternEvent;
 import dev.skein.proto.client.v1.PatternEvents;
@@ -24,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +41,7 @@ final class RunningPatternSubscription implements PatternSubscription {
     private final String pattern;
     private final SubscribeOptions options;
     private final PatternListener listener;
-    private final PatternContext context;
-    private final Consumer<RunningPatternSubscription> onEnded;
+    private final StreamContext context;
     private final PatternStream stream;
     private final long sinceMillis;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -75,17 +75,15 @@ final class RunningPatternSubscription implements PatternSubscription {
             SubscribePatternRequest request,
             SubscribeOptions options,
             PatternListener listener,
-            PatternContext context,
-            Consumer<RunningPatternSubscription> onEnded) {
+            ReopeningStreams streams) {
         this.pattern = request.getPattern();
         this.options = options;
         this.listener = listener;
-        this.context = context;
-        this.onEnded = onEnded;
+        this.context = streams.context();
         this.sinceMillis =
                 options.start() instanceof StartPoint.Since since ? since.time().toEpochMilli() : 0;
         this.demand = new AtomicLong(options.explicitDemand() ? 0 : Long.MAX_VALUE);
-        this.stream = new PatternStream(request, this, context.loop(), context.timers(), context.random());
+        this.stream = new PatternStream(request, this, streams);
     }
 
     @Override
@@ -157,7 +155,6 @@ final class RunningPatternSubscription implements PatternSubscription {
         }
         ending = new Ending(cause);
         signal();
-        onEnded.accept(this);
     }
 
     private static int weight(SubscribePatternResponse response) {

@@ -1,62 +1,43 @@
 package dev.skein.client.internal.rooms;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.RoomListListener;
 import dev.skein.client.RoomListWatch;
 import dev.skein.client.RoomQuery;
 import dev.skein.client.SkeinException;
-import dev.skein.client.internal.core.Failures;
-import dev.skein.client.internal.core.Timers;
-import dev.skein.client.internal.pattern.PatternContext;
-import dev.skein.core.Backoff;
+import dev.skein.client.internal.stream.ReopeningStream;
+import dev.skein.client.internal.stream.ReopeningStreams;
 import dev.skein.proto.client.v1.RoomListUpdate;
 import dev.skein.proto.client.v1.RoomsGrpc;
 import dev.skein.proto.client.v1.WatchRoomsRequest;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one watch open on the session's connection, whose heartbeat covers it. It asks for an update only when the
- * listener has returned from the last, so the server merges changes for a slow listener. It belongs to the loop.
+ * One watched list of rooms. It asks for an update only when the listener has returned from the last, so the server
+ * merges changes for a slow listener.
  */
-final class RoomListStream implements RoomListWatch {
+final class RoomListStream extends ReopeningStream<WatchRoomsRequest, RoomListUpdate> implements RoomListWatch {
 
     private final WatchRoomsRequest request;
     private final RoomListListener listener;
-    private final PatternContext context;
-    private final Consumer<RoomListStream> onEnded;
-    private final Executor inOrder;
-    private final Backoff backoff;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private @Nullable Channel connection;
-    private @Nullable Call call;
-    private Timers.@Nullable Timer retry;
     private volatile boolean silenced;
-    private boolean over;
+    private boolean inListener;
 
-    RoomListStream(
-            WatchRoomsRequest request,
-            RoomListListener listener,
-            PatternContext context,
-            Consumer<RoomListStream> onEnded) {
+    RoomListStream(WatchRoomsRequest request, RoomListListener listener, ReopeningStreams streams) {
+        super(RoomsGrpc.getWatchRoomsMethod(), streams);
         this.request = request;
         this.listener = listener;
-        this.context = context;
-        this.onEnded = onEnded;
-        this.inOrder = MoreExecutors.newSequentialExecutor(context.listeners());
-        this.backoff = Backoff.withEqualJitter(Duration.ofMillis(50), Duration.ofSeconds(2), context.random());
+    }
+
+    @Override
+    public void close() {
+        silenced = true;
+        context.loop().execute(() -> end(Optional.empty()));
     }
 
     @Override
@@ -65,46 +46,30 @@ final class RoomListStream implements RoomListWatch {
     }
 
     @Override
-    public void close() {
-        silenced = true;
-        context.loop().execute(() -> end(null));
+    protected void ended(Optional<SkeinException> cause) {
+        context.callbacks().execute(() -> cause.ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null)));
     }
 
-    void moveTo(@Nullable Channel session) {
-        connection = session;
-        open();
+    @Override
+    protected WatchRoomsRequest request() {
+        return request;
     }
 
-    void end(@Nullable SkeinException cause) {
-        if (!over) {
-            over = true;
-            cancel();
-            onEnded.accept(this);
-            context.callbacks()
-                    .execute(cause == null ? () -> ended.complete(null) : () -> ended.completeExceptionally(cause));
-        }
+    @Override
+    protected boolean hasRoom() {
+        return !inListener;
     }
 
-    private void open() {
-        cancel();
-        if (connection != null && !over) {
-            call = new Call(connection);
-            call.stream.start(call, new Metadata());
-            call.stream.sendMessage(request);
-            call.stream.halfClose();
-            call.stream.request(1);
-        }
-    }
-
-    private void cancel() {
-        if (retry != null) {
-            retry.cancel();
-            retry = null;
-        }
-        if (call != null) {
-            call.stream.cancel("the client leaves this stream", null);
-            call = null;
-        }
+    @Override
+    protected void receive(RoomListUpdate update) {
+        inListener = true;
+        context.listeners().execute(() -> {
+            tell(update);
+            context.loop().execute(() -> {
+                inListener = false;
+                pull();
+            });
+        });
     }
 
     private void tell(RoomListUpdate update) {
@@ -120,50 +85,8 @@ final class RoomListStream implements RoomListWatch {
             }
         } catch (Throwable failure) {
             silenced = true;
-            context.loop()
-                    .execute(() -> end(new SkeinException(
-                            Reason.LISTENER_FAILED, failure.toString(), RetryAdvice.NEVER, Map.of())));
-        }
-    }
-
-    private final class Call extends ClientCall.Listener<RoomListUpdate> {
-
-        private final ClientCall<WatchRoomsRequest, RoomListUpdate> stream;
-
-        Call(Channel channel) {
-            this.stream = channel.newCall(RoomsGrpc.getWatchRoomsMethod(), CallOptions.DEFAULT);
-        }
-
-        @Override
-        public void onMessage(RoomListUpdate update) {
-            whileCurrent(() -> {
-                backoff.reset();
-                inOrder.execute(() -> {
-                    tell(update);
-                    whileCurrent(() -> stream.request(1));
-                });
-            });
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            whileCurrent(() -> {
-                call = null;
-                SkeinException cause = Failures.ofStream(status, trailers);
-                if (cause.advice() == RetryAdvice.NEVER) {
-                    end(cause);
-                } else {
-                    retry = context.timers().in(backoff.next(), RoomListStream.this::open);
-                }
-            });
-        }
-
-        private void whileCurrent(Runnable task) {
-            context.loop().execute(() -> {
-                if (call == this) {
-                    task.run();
-                }
-            });
+            var cause = new SkeinException(Reason.LISTENER_FAILED, failure.toString(), RetryAdvice.NEVER, Map.of());
+            context.loop().execute(() -> end(Optional.of(cause)));
         }
     }
 }

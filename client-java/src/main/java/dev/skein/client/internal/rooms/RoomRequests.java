@@ -16,6 +16,7 @@ import dev.skein.client.RoomQuery;
 import dev.skein.client.Rooms;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.client.internal.grpc.Requests;
+import dev.skein.client.internal.stream.ReopeningStreams;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.DescribeRoomRequest;
 import dev.skein.proto.client.v1.DescribeRoomResponse;
@@ -44,7 +45,7 @@ public record RoomRequests(
         Requests requests,
         Duration timeout,
         BiFunction<String, OutgoingMessage, CompletableFuture<Receipt>> publisher,
-        RoomListStreams streams,
+        ReopeningStreams streams,
         String user)
         implements Rooms {
 
@@ -139,13 +140,14 @@ public record RoomRequests(
 
     @Override
     public RoomListWatch watch(String namespace, int limit, RoomListListener listener) {
-        return streams.open(
+        RoomListStream stream = new RoomListStream(
                 WatchRoomsRequest.newBuilder()
                         .setNamespace(namespace)
                         .setUser(user)
                         .setLimit(limit)
-                        .build(),
-                listener);
+                        .build(), listener, streams);
+        streams.open(stream);
+        return stream;
     }
 
     private <T> CompletableFuture<T> read(BiConsumer<RoomsGrpc.RoomsStub, StreamObserver<T>> call) {

@@ -1,4 +1,4 @@
-package dev.skein.client.internal.pattern;
+package dev.skein.client.internal.stream;
 
 import dev.skein.client.internal.core.Counters;
 import dev.skein.client.internal.core.Timers;
@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * @param random for the jitter of reconnects
  * @param counters the client's statistics
  */
-public record PatternContext(
+public record StreamContext(
         Executor loop,
         Timers timers,
         Executor callbacks,
