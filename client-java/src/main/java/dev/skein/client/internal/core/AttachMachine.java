@@ -106,35 +106,18 @@ public final class AttachMachine implements Dialer.Events {
     /** In whose name the publishes were made; empty for a service. */
     private String user = "";
 
-    private boolean moving;
-
-    /** Whether the present move only prepares a standby. */
-    private boolean preparingStandby;
+    private State state = State.CONNECTING;
+    private Notice notice = Notice.NONE;
 
     /** Welcomed and not yet used; still one of the attempts. */
     private @Nullable Attached standby;
 
-    /** The attached node's heartbeat has timed out, and its stream is kept only until a standby is welcomed. */
-    private boolean awaitingStandby;
-
     private long awaitingSinceNanos;
-
-    /** The attached node has reported that it receives nothing. Only a pong disproves that; its messages do not. */
-    private boolean unheard;
-
-    /** The application has asked for the present move. */
-    private boolean reattaching;
 
     private @Nullable Attached reattached;
 
-    private boolean refusedThisRound;
-    private boolean closed;
-
-    /** The attached node has sent GoAway. */
-    private boolean askedToLeave;
-
-    /** What that GoAway said of the attached stream. */
-    private boolean stillServes;
+    /** The pause after the present round, if it is in vain: {@link #backoffRefused} once a node has refused. */
+    private Backoff roundBackoff;
 
     /** Where the last move looked. */
     private Supplier<List<String>> moveOrder = List::of;
@@ -157,6 +140,45 @@ public final class AttachMachine implements Dialer.Events {
         this.observer = observer;
         this.backoff = Backoff.withFullJitter(Duration.ofMillis(50), BACKOFF_MAX, random);
         this.backoffRefused = Backoff.withFullJitter(Duration.ofMillis(50), BACKOFF_REFUSED_MAX, random);
+        this.roundBackoff = backoff;
+    }
+
+    /** What the present round of attempts is for. All states but the first and the last have an attached stream. */
+    private enum State {
+        /** There is no stream. A round or the pause after one is under way. */
+        CONNECTING,
+        /** No other stream is sought. */
+        ATTACHED,
+        /** The node has sent GoAway, or another region has become better. */
+        MOVING,
+        /** The application has asked for another session. */
+        REATTACHING,
+        /** The node's heartbeat is overdue. A standby is opened, and not used yet. */
+        PREPARING_STANDBY,
+        /** The node's heartbeat has timed out, and its stream is kept only until a standby is welcomed. */
+        AWAITING_STANDBY,
+        /** The same after the node has reported that it receives nothing. Only a pong disproves that. */
+        AWAITING_STANDBY_OR_PONG,
+        CLOSED;
+
+        boolean isLeaving() {
+            return this == MOVING || this == REATTACHING;
+        }
+
+        boolean awaitsStandby() {
+            return this == AWAITING_STANDBY || this == AWAITING_STANDBY_OR_PONG;
+        }
+
+        boolean seeksStandby() {
+            return this == PREPARING_STANDBY || awaitsStandby();
+        }
+    }
+
+    /** The attached node's GoAway, and what it said of the stream. */
+    private enum Notice {
+        NONE,
+        STILL_SERVES,
+        SERVES_NO_MORE
     }
 
     /** Hears of attaching, for the application and for what hangs on the attached node. */
@@ -198,7 +220,7 @@ public final class AttachMachine implements Dialer.Events {
     public void routesChanged(Duration slot) {
         Attached before = attached;
         if (before == null
-                || (moving && !preparingStandby)
+                || state.isLeaving()
                 || before == willMove
                 || nodesOfBetterRegion().isEmpty()) {
             return;
@@ -231,16 +253,14 @@ public final class AttachMachine implements Dialer.Events {
      */
     public void reattach() {
         Attached from = attached;
-        if (from == null
-                || moving
+        if (state != State.ATTACHED
                 || session.isHandingOver()
                 || (from == reattached && timers.nanoTime() - from.sinceNanos < HELD_LONG_ENOUGH.toNanos())) {
             return;
         }
-        moving = true;
+        state = State.REATTACHING;
         moveOrder = List::of;
         beginRound(othersThenSame(from));
-        reattaching = moving;
     }
 
     private List<String> othersThenSame(Attached from) {
@@ -251,10 +271,10 @@ public final class AttachMachine implements Dialer.Events {
 
     /** Starts over after an unexpected error, which may have left the stream or the round in any state. */
     public void restart(SkeinException cause) {
-        if (closed) {
+        if (state == State.CLOSED) {
             return;
         }
-        moving = false;
+        state = attached == null ? State.CONNECTING : State.ATTACHED;
         if (attached != null) {
             attached.link.close();
             lost(attached, cause, false);
@@ -265,7 +285,7 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     public void close() {
-        closed = true;
+        state = State.CLOSED;
         endRound();
         if (attached != null) {
             attached.link.close();
@@ -278,10 +298,12 @@ public final class AttachMachine implements Dialer.Events {
         if (attached != null && attached.link == link) {
             if (frame.getGoAway().getReason().getReason() == REASON_HEARTBEAT_TIMEOUT) {
                 replace(link);
-                unheard = awaitingStandby;
+                if (state.awaitsStandby()) {
+                    state = State.AWAITING_STANDBY_OR_PONG;
+                }
                 return;
             }
-            if (!Heartbeat.isUnprompted(frame) && (!unheard || frame.hasPong())) {
+            if (!Heartbeat.isUnprompted(frame) && (state != State.AWAITING_STANDBY_OR_PONG || frame.hasPong())) {
                 cancelStandby();
             }
             if (frame.hasGoAway()) {
@@ -313,7 +335,7 @@ public final class AttachMachine implements Dialer.Events {
 
     @Override
     public void ended(SessionLink link, SkeinException cause) {
-        if (closed) {
+        if (state == State.CLOSED) {
             return;
         }
         if (attached != null && attached.link == link) {
@@ -330,7 +352,7 @@ public final class AttachMachine implements Dialer.Events {
 
     private void beginRound(List<String> order) {
         endRound();
-        refusedThisRound = false;
+        roundBackoff = backoff;
         candidates.addAll(order);
         dialNext();
     }
@@ -341,10 +363,6 @@ public final class AttachMachine implements Dialer.Events {
             later = null;
         }
         candidates.clear();
-        preparingStandby = false;
-        awaitingStandby = false;
-        unheard = false;
-        reattaching = false;
         standby = null;
         session.endHedge();
         pinged.clear();
@@ -409,7 +427,9 @@ public final class AttachMachine implements Dialer.Events {
             standby = null;
             session.endHedge();
         }
-        refusedThisRound |= !OUTAGE.contains(cause.reason());
+        if (!OUTAGE.contains(cause.reason())) {
+            roundBackoff = backoffRefused;
+        }
         book.failed(link.endpoint());
         session.notAttached(link.endpoint(), cause);
         observer.failed(link.endpoint(), cause);
@@ -442,28 +462,26 @@ public final class AttachMachine implements Dialer.Events {
 
     private void inVain() {
         Attached suspect = attached;
-        if (awaitingStandby && suspect != null) {
-            later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), () -> {
+        if (state.awaitsStandby()) {
+            later = timers.in(roundBackoff.next(), () -> {
                 book.forgetFailures();
-                refusedThisRound = false;
+                roundBackoff = backoff;
                 candidates.addAll(othersThenSame(suspect));
                 dialNext();
             });
             return;
         }
-        if (preparingStandby) {
+        if (state == State.PREPARING_STANDBY) {
             cancelStandby();
             return;
         }
-        if (moving && attached != null) {
-            moving = false;
-            reattaching = false;
+        if (state.isLeaving()) {
+            state = State.ATTACHED;
             moveAgainLater(attached);
             return;
         }
-        moving = false;
         observer.nothingReachable();
-        later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), () -> {
+        later = timers.in(roundBackoff.next(), () -> {
             // All have failed. In the order of their failures, the node that was lost would come last in every round.
             book.forgetFailures();
             start();
@@ -490,15 +508,15 @@ public final class AttachMachine implements Dialer.Events {
             refuse(link, Reason.UNAUTHENTICATED, text);
             return;
         }
-        if (welcome.getIsolated() && attached != null && !awaitingStandby) {
+        if (welcome.getIsolated() && attached != null && !state.awaitsStandby()) {
             refuse(link, Reason.NO_LEADER, link.endpoint() + ": the node reaches no leader");
-        } else if (!preparingStandby && !reattaching && mayStay()) {
+        } else if (!state.seeksStandby() && state != State.REATTACHING && mayStay()) {
             ping(link, welcome);
-        } else if (!preparingStandby) {
+        } else if (!state.seeksStandby()) {
             attach(link, welcome);
         } else if (standby == null) {
             standby = new Attached(link, welcome, timers.nanoTime());
-            if (awaitingStandby && attached != null) {
+            if (state.awaitsStandby()) {
                 giveUp(attached.link);
             } else {
                 session.hedge(link);
@@ -510,7 +528,7 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private boolean mayStay() {
-        return attached != null && !askedToLeave && book.isUsable(attached.region());
+        return attached != null && notice == Notice.NONE && book.isUsable(attached.region());
     }
 
     private void ping(SessionLink link, Welcome welcome) {
@@ -541,11 +559,11 @@ public final class AttachMachine implements Dialer.Events {
     private void attach(SessionLink link, Welcome welcome) {
         attempts.remove(link).cancel();
         Attached before = attached;
-        boolean asked = reattaching && before != null;
+        boolean asked = state == State.REATTACHING;
         endRound();
-        boolean overlaps = asked || mayStay() || (before != null && askedToLeave && stillServes);
-        moving = false;
-        askedToLeave = false;
+        boolean overlaps = asked || mayStay() || (before != null && notice == Notice.STILL_SERVES);
+        state = State.ATTACHED;
+        notice = Notice.NONE;
         clusterId = welcome.getClusterId();
         user = welcome.getUser().isEmpty() ? user : welcome.getUser();
         book.worked(link.endpoint());
@@ -571,13 +589,13 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private void progressed() {
-        if (!unheard) {
+        if (state != State.AWAITING_STANDBY_OR_PONG) {
             cancelStandby();
         }
     }
 
     private void prepareStandby() {
-        if (!moving && attached != null) {
+        if (state == State.ATTACHED) {
             beginStandby();
             dialNext();
         }
@@ -585,15 +603,14 @@ public final class AttachMachine implements Dialer.Events {
 
     private void beginStandby() {
         endRound();
-        moving = true;
-        preparingStandby = true;
-        refusedThisRound = false;
+        state = State.PREPARING_STANDBY;
+        roundBackoff = backoff;
         candidates.addAll(book.candidatesInsteadOf(attached.link.endpoint(), attached.region()));
     }
 
     private void cancelStandby() {
-        if (preparingStandby) {
-            moving = false;
+        if (state.seeksStandby()) {
+            state = State.ATTACHED;
             endRound();
         }
     }
@@ -606,15 +623,14 @@ public final class AttachMachine implements Dialer.Events {
 
     /** Leaves the attached stream for a standby, as soon as there is one. */
     private void replace(SessionLink link) {
-        boolean leavingAnyway = moving && !preparingStandby;
-        boolean waitedTooLong = awaitingStandby && timers.nanoTime() - awaitingSinceNanos >= SILENCE_MAX.toNanos();
-        if (standby != null || leavingAnyway || waitedTooLong) {
+        boolean waitedTooLong = state.awaitsStandby() && timers.nanoTime() - awaitingSinceNanos >= SILENCE_MAX.toNanos();
+        if (standby != null || state.isLeaving() || waitedTooLong) {
             giveUp(link);
-        } else if (!awaitingStandby) {
-            if (!preparingStandby) {
+        } else if (!state.awaitsStandby()) {
+            if (state != State.PREPARING_STANDBY) {
                 beginStandby();
             }
-            awaitingStandby = true;
+            state = State.AWAITING_STANDBY;
             awaitingSinceNanos = timers.nanoTime();
             backoff.reset();
             backoffRefused.reset();
@@ -637,21 +653,18 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private void lost(Attached gone, SkeinException cause, boolean replacedAtOnce) {
+        boolean replacing = state != State.ATTACHED;
+        state = State.CONNECTING;
         attached = null;
         session.detached();
         book.failed(gone.link.endpoint());
         observer.detached(gone.link, gone.welcome, cause);
-        preparingStandby = false;
-        awaitingStandby = false;
-        unheard = false;
-        reattaching = false;
         if (standby != null) {
             attach(standby.link, standby.welcome);
             return;
         }
-        if (moving) {
+        if (replacing) {
             // A replacement may be on its way already; it isn't waited for.
-            moving = false;
             book.candidates(gone.region()).stream()
                     .filter(endpoint -> attempts.keySet().stream().noneMatch(isAt(endpoint)))
                     .forEach(candidates::add);
@@ -671,8 +684,7 @@ public final class AttachMachine implements Dialer.Events {
     // ------------------------------------------------------------------ moving
 
     private void goAway(GoAway goAway) {
-        askedToLeave = true;
-        stillServes = goAway.getStillServes();
+        notice = goAway.getStillServes() ? Notice.STILL_SERVES : Notice.SERVES_NO_MORE;
         Attached told = attached;
         List<String> first = List.copyOf(goAway.getEndpointsList());
         timers.in(Duration.ofMillis(goAway.getSlotMs()), () -> {
@@ -697,7 +709,7 @@ public final class AttachMachine implements Dialer.Events {
     /** @param order asked anew at each try */
     private void move(Supplier<List<String>> order) {
         cancelStandby();
-        if (closed || moving || attached == null) {
+        if (state != State.ATTACHED) {
             return;
         }
         List<String> others = new ArrayList<>(order.get());
@@ -705,7 +717,7 @@ public final class AttachMachine implements Dialer.Events {
             others.remove(attached.link.endpoint());
         }
         if (!others.isEmpty()) {
-            moving = true;
+            state = State.MOVING;
             moveOrder = order;
             beginRound(others);
         }
