@@ -18,12 +18,10 @@ final class Following implements AutoCloseable {
 
     /** Remembers the client's connection failures, to explain a start that times out. */
     void watch(SkeinClient client) {
-        client.onConnection(event -> {
-            if (event instanceof ConnectionEvent.Disconnected gone) {
-                lastFailure = gone.endpoint() + ": " + gone.cause().getMessage();
-            } else if (event instanceof ConnectionEvent.Connected) {
-                lastFailure = "connected, but the cluster has not responded; check it with `skein status`";
-            }
+        client.onConnection(event -> lastFailure = switch (event) {
+            case ConnectionEvent.Disconnected gone -> gone.endpoint() + ": " + gone.cause().getMessage();
+            case ConnectionEvent.Connected _ ->
+                "connected, but the cluster has not responded; check it with `skein status`";
         });
     }
 

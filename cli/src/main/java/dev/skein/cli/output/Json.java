@@ -7,6 +7,7 @@ import dev.skein.client.Gap;
 import dev.skein.client.Header;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
+import dev.skein.client.Position;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscriptionEvent;
@@ -17,6 +18,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -131,26 +133,17 @@ public final class Json {
     }
 
     static Map<String, Object> event(SubscriptionEvent event) {
-        if (event instanceof Message message) {
-            return message(message);
-        } else if (event instanceof Gap gap) {
-            return gap(gap);
-        } else if (event instanceof CaughtUp caughtUp) {
-            return of(
-                    "type", "caughtUp",
-                    "channel", caughtUp.channel(),
-                    "epoch", caughtUp.position().epoch(),
-                    "serial", caughtUp.position().serial());
-        }
-        Closed closed = (Closed) event;
-        return of(
-                "type", "closed",
-                "channel", closed.channel(),
-                "reason",
-                        closed.cause()
-                                .map(SkeinException::reason)
-                                .map(Enum::name)
-                                .orElse(null),
-                "text", closed.cause().map(Throwable::getMessage).orElse(null));
+        return switch (event) {
+            case Message message -> message(message);
+            case Gap gap -> gap(gap);
+            case CaughtUp(String channel, Position at) ->
+                of("type", "caughtUp", "channel", channel, "epoch", at.epoch(), "serial", at.serial());
+            case Closed(String channel, Optional<SkeinException> cause) ->
+                of(
+                        "type", "closed",
+                        "channel", channel,
+                        "reason", cause.map(failure -> failure.reason().name()).orElse(null),
+                        "text", cause.map(Throwable::getMessage).orElse(null));
+        };
     }
 }

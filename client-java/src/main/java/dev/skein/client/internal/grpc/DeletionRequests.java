@@ -50,17 +50,13 @@ public final class DeletionRequests implements Deletions {
                 .setChannel(Channel.parse(deletion.channel()).full())
                 .setEpoch(deletion.epoch().orElse(0));
         deletion.notice().map(EncodedMessages::body).ifPresent(request::setNotice);
-        if (deletion.selection() instanceof Deletion.Serials serials) {
-            return request.setSerials(
-                    SerialRange.newBuilder().setFirst(serials.first()).setLast(serials.last()));
-        }
-        if (deletion.selection() instanceof Deletion.BeforeSerial before) {
-            return request.setBeforeSerial(before.serial());
-        }
-        if (deletion.selection() instanceof Deletion.BeforeTime before) {
-            return request.setBeforeTimeMs(before.time().toEpochMilli());
-        }
-        return request.setAll(true);
+        return switch (deletion.selection()) {
+            case Deletion.Serials serials ->
+                request.setSerials(SerialRange.newBuilder().setFirst(serials.first()).setLast(serials.last()));
+            case Deletion.BeforeSerial before -> request.setBeforeSerial(before.serial());
+            case Deletion.BeforeTime before -> request.setBeforeTimeMs(before.time().toEpochMilli());
+            case Deletion.All _ -> request.setAll(true);
+        };
     }
 
     private static DeletionResult result(DeleteMessagesResponse response) {
