@@ -24,6 +24,15 @@ public final class Errors {
     /** Key of metadata: client addresses to try instead, best first, with commas between them. */
     public static final String ENDPOINTS = "endpoints";
 
+    /** Key of metadata: the place of a refused message among those for its channel, from 0. */
+    public static final String MESSAGE_INDEX = "message_index";
+
+    /** Key of metadata: the refused field of that message, such as {@code payload}. */
+    public static final String FIELD = "field";
+
+    /** Key of metadata: the text without the message's place, for a caller that names the message in its own way. */
+    public static final String PROBLEM = "problem";
+
     private static final String RETRY_AFTER_KEY = "retry_after_ms";
     private static final String REASON_PREFIX = "REASON_";
 

@@ -2,10 +2,10 @@ package dev.skein.cli.messages;
 
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinException;
+import dev.skein.wire.Errors;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
  * namespace requires JSON. A publisher may not read a namespace's options, so the first refusal tells. Not thread-safe.
  */
 final class LineBatches implements Consumer<List<OutgoingMessage>> {
-
-    private static final Pattern REFUSAL = Pattern.compile("(?:channels\\[0]\\.)?messages\\[(\\d+)][. ]?(.*)");
 
     private final Consumer<List<OutgoingMessage>> publish;
     private long firstLine = 1;
@@ -36,16 +34,17 @@ final class LineBatches implements Consumer<List<OutgoingMessage>> {
             }
             firstLine += lines.size();
         } catch (SkeinException refused) {
-            Matcher named = REFUSAL.matcher(String.valueOf(refused.getMessage()));
-            if (refused.outcomeUnknown() || !named.find()) {
+            Map<String, String> facts = refused.metadata();
+            String place = facts.get(Errors.MESSAGE_INDEX);
+            if (refused.outcomeUnknown() || place == null) {
                 throw refused;
             }
-            int index = sent.get(Integer.parseInt(named.group(1)));
-            if (!isBlank(lines.get(index)) || !named.group(2).startsWith("payload")) {
+            int index = sent.get(Integer.parseInt(place));
+            if (!isBlank(lines.get(index)) || !"payload".equals(facts.get(Errors.FIELD))) {
                 // The server counts lines within the payload, which has only one.
-                String text =
-                        "line " + (firstLine + index) + ": " + named.group(2).replace("at line 1, ", "at ");
-                throw new SkeinException(refused.reason(), text, refused.advice(), refused.metadata());
+                String problem = facts.getOrDefault(Errors.PROBLEM, "refused").replace("at line 1, ", "at ");
+                String text = "line " + (firstLine + index) + ": " + problem;
+                throw new SkeinException(refused.reason(), text, refused.advice(), facts);
             }
             skipsBlank = true;
             accept(lines);

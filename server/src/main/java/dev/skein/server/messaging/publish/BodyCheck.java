@@ -1,6 +1,6 @@
 package dev.skein.server.messaging.publish;
 
-import static dev.skein.server.messaging.publish.SectionRefusals.invalid;
+import static dev.skein.server.messaging.publish.SectionRefusals.invalidMessage;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -95,15 +95,15 @@ final class BodyCheck {
     private @Nullable Error wrong(int part, int place, int ordinal) {
         int bytes = section.messageBytes(ordinal);
         if (bytes > facts.messageBytesMax()) {
-            return SectionRefusals.messageTooLarge(SectionRefusals.messageName(part, place), bytes, facts);
+            return SectionRefusals.messageTooLarge(part, place, "bytes", bytes, facts);
         }
         try {
             section.body(ordinal, body);
             walk(ordinal);
             int escapes = escapesOfUser(ordinal, bytes);
             if (bytes + escapes > facts.messageBytesMax()) {
-                String name = SectionRefusals.messageName(part, place) + " with its headers as JSON";
-                return SectionRefusals.messageTooLarge(name, bytes + escapes, facts);
+                String measure = "with its headers as JSON bytes";
+                return SectionRefusals.messageTooLarge(part, place, measure, bytes + escapes, facts);
             }
             if ((hasChange || (hasUser && !authored)) && !facts.changes()) {
                 return facts.changesOff();
@@ -115,10 +115,9 @@ final class BodyCheck {
             change = parsed.getChange();
             return ChangeCheck.problem(section, parsed);
         } catch (WrongField wrong) {
-            return invalid(SectionRefusals.messageName(part, place) + wrong.field, wrong.value, wrong.expected);
+            return invalidMessage(part, place, wrong.field, wrong.value, wrong.expected);
         } catch (InvalidProtocolBufferException malformed) {
-            return invalid(
-                    SectionRefusals.messageName(part, place), malformed.getMessage(), "a serialised MessageBody");
+            return invalidMessage(part, place, "", malformed.getMessage(), "a serialised MessageBody");
         }
     }
 

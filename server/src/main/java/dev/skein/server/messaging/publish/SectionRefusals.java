@@ -19,9 +19,20 @@ final class SectionRefusals {
         return Errors.of(Reason.REASON_BATCH_TOO_LARGE, Checks.text(name, value, expected));
     }
 
-    static Error messageTooLarge(String name, int bytes, NamespaceFacts facts) {
+    /** @param measure what was counted */
+    static Error messageTooLarge(int part, int place, String measure, int bytes, NamespaceFacts facts) {
         String expected = "at most " + facts.messageBytesMax() + " in namespace " + facts.name();
-        return Errors.of(Reason.REASON_MESSAGE_TOO_LARGE, Checks.text(name + " bytes", bytes, expected));
+        return message(Reason.REASON_MESSAGE_TOO_LARGE, part, place, Checks.text(" " + measure, bytes, expected))
+                .build();
+    }
+
+    /** @param name what follows the message's name: nothing, or for example {@code .payload} or {@code .key bytes} */
+    static Error invalidMessage(int part, int place, String name, Object value, String expected) {
+        Error.Builder error = message(Reason.REASON_INVALID_ARGUMENT, part, place, Checks.text(name, value, expected));
+        if (name.startsWith(".")) {
+            error.putMetadata(Errors.FIELD, name.substring(1).split(" ", 2)[0]);
+        }
+        return error.build();
     }
 
     static Error channel(int part, String text) {
@@ -33,7 +44,11 @@ final class SectionRefusals {
     }
 
     /** A message is named by its place within its part. */
-    static String messageName(int part, int place) {
-        return channelName(part) + ".messages[" + place + "]";
+    private static Error.Builder message(Reason reason, int part, int place, String rest) {
+        return Error.newBuilder()
+                .setReason(reason)
+                .setText(channelName(part) + ".messages[" + place + "]" + rest)
+                .putMetadata(Errors.MESSAGE_INDEX, Integer.toString(place))
+                .putMetadata(Errors.PROBLEM, rest.substring(1).strip());
     }
 }

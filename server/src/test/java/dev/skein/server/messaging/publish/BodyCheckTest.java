@@ -17,6 +17,7 @@ import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.wire.SectionView;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,19 @@ class BodyCheckTest {
             assertTrue(error.getText().startsWith("channels[0].messages[1]: malformed: "), error.getText());
             assertTrue(error.getText().endsWith(" (expected: a serialised MessageBody)"), error.getText());
         }
+    }
+
+    @Test
+    void namesTheRefusedMessageAndFieldInTheMetadata() {
+        Error error = wrong(MessageBody.newBuilder().setMessageId("x".repeat(65)).build().toByteString());
+
+        assertNotNull(error);
+        assertEquals(
+                Map.of(
+                        "message_index", "1",
+                        "field", "message_id",
+                        "problem", "message_id bytes: 65 (expected: at most 64)"),
+                error.getMetadataMap());
     }
 
     /** The reason for the walk: subscribers decode what it lets through. */
