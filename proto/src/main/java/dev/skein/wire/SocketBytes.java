@@ -47,7 +47,8 @@ public final class SocketBytes {
         return counted(window, build);
     }
 
-    private static ManagedChannel counted(@Nullable ReceiveWindow window, Function<Supplier<SocketChannel>, ManagedChannel> build) {
+    private static ManagedChannel counted(
+            @Nullable ReceiveWindow window, Function<Supplier<SocketChannel>, ManagedChannel> build) {
         AtomicLong received = new AtomicLong();
         ManagedChannel channel = build.apply(() -> new CountingSocket(received, window));
         RECEIVED.put(channel, received);

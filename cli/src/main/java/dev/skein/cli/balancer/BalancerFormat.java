@@ -35,7 +35,8 @@ public final class BalancerFormat {
         boolean busy = status.getMovesRunning() + status.getMovesPending() > 0;
         return "balancer: " + state(status).toLowerCase(Locale.ROOT)
                 + (busy
-                        ? "; moves: " + status.getMovesRunning() + " under way, " + status.getMovesPending() + " pending"
+                        ? "; moves: " + status.getMovesRunning() + " under way, " + status.getMovesPending()
+                                + " pending"
                         : "")
                 + (status.getDetail().isEmpty() ? "" : "; " + status.getDetail());
     }
@@ -52,7 +53,8 @@ public final class BalancerFormat {
         String silent = node.getNode() + " has been unreachable for " + seconds(node.getSilentMs());
         return node.getDead()
                 ? silent + " and counts as dead; its replicas are replaced where another node can take them"
-                : silent + "; its replicas are replaced after " + Durations.format(Duration.ofMillis(settings.getDeadAfterMs()));
+                : silent + "; its replicas are replaced after "
+                        + Durations.format(Duration.ofMillis(settings.getDeadAfterMs()));
     }
 
     private static Output.Table moves(BalancerStatus status) {
@@ -107,8 +109,12 @@ public final class BalancerFormat {
                 "deadAfterMs", status.getSettings().getDeadAfterMs(),
                 "movesRunning", status.getMovesRunning(),
                 "movesPending", status.getMovesPending(),
-                "moves", status.getMovesList().stream().map(BalancerFormat::move).toList(),
-                "absent", status.getAbsentList().stream().map(BalancerFormat::node).toList());
+                "moves",
+                        status.getMovesList().stream().map(BalancerFormat::move).toList(),
+                "absent",
+                        status.getAbsentList().stream()
+                                .map(BalancerFormat::node)
+                                .toList());
     }
 
     private static Map<String, Object> move(ShardMove move) {

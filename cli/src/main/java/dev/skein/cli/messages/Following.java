@@ -19,7 +19,8 @@ final class Following implements AutoCloseable {
     /** Remembers the client's connection failures, to explain a start that times out. */
     void watch(SkeinClient client) {
         client.onConnection(event -> lastFailure = switch (event) {
-            case ConnectionEvent.Disconnected gone -> gone.endpoint() + ": " + gone.cause().getMessage();
+            case ConnectionEvent.Disconnected gone ->
+                gone.endpoint() + ": " + gone.cause().getMessage();
             case ConnectionEvent.Connected _ ->
                 "connected, but the cluster has not responded; check it with `skein status`";
         });

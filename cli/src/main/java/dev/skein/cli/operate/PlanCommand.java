@@ -104,7 +104,9 @@ public final class PlanCommand implements Callable<Integer> {
             var change = request.addAlterNamespacesBuilder().setName(altered);
             placement.goal().ifPresent(_ -> change.setSurvivalGoal(goal()));
             placement.home().ifPresent(change::setHomeRegion);
-            placement.regions().ifPresent(regions -> change.getResidencyBuilder().addAllRegions(regions));
+            placement
+                    .regions()
+                    .ifPresent(regions -> change.getResidencyBuilder().addAllRegions(regions));
             return request.build();
         }
         boolean rehomes = !removedRegions.isEmpty() || !lostRegion.isEmpty();

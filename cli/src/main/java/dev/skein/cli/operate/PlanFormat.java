@@ -53,7 +53,10 @@ final class PlanFormat {
             lines.add("below their survival goal: " + String.join(", ", loss.getBelowGoalList()));
         }
         lines.addAll(lines(loss.getRebuild(), listsMoves));
-        lines.add(loss.getRebuild().getProblemsList().isEmpty() ? "the survivors have room" : "the survivors have no room");
+        lines.add(
+                loss.getRebuild().getProblemsList().isEmpty()
+                        ? "the survivors have room"
+                        : "the survivors have no room");
         return lines;
     }
 
@@ -65,7 +68,9 @@ final class PlanFormat {
                     node.getRegion() + "/" + node.getZone(),
                     change(node.getBefore().getReplicas(), node.getAfter().getReplicas()),
                     change(node.getBefore().getLeaders(), node.getAfter().getLeaders()),
-                    change(size(node.getBefore().getBytes()), size(node.getAfter().getBytes())),
+                    change(
+                            size(node.getBefore().getBytes()),
+                            size(node.getAfter().getBytes())),
                     node.getDiskBytes() == 0 ? "unknown" : size(node.getFreeBytesAfter()));
         }
         List<String> lines = new ArrayList<>(nodes.lines());

@@ -91,9 +91,7 @@ public final class RegionsCommand implements Runnable {
         long start = System.nanoTime();
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
-            List<String> known = regions(client).stream()
-                    .map(Region::getName)
-                    .toList();
+            List<String> known = regions(client).stream().map(Region::getName).toList();
             Checks.check(known.contains(region), "REGION", region, "one of " + String.join(", ", known));
             RemoveRegionRequest request = RemoveRegionRequest.newBuilder()
                     .setName(region)
@@ -101,7 +99,8 @@ public final class RegionsCommand implements Runnable {
                     .build();
             RemoveRegionResponse told = null;
             while (true) {
-                RemoveRegionResponse now = new OperatorCalls(client).call(TopologyGrpc.getRemoveRegionMethod(), request);
+                RemoveRegionResponse now =
+                        new OperatorCalls(client).call(TopologyGrpc.getRemoveRegionMethod(), request);
                 if (!now.equals(told)) {
                     told = now;
                     print(region, now, output);

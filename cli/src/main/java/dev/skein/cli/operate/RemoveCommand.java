@@ -50,7 +50,8 @@ public final class RemoveCommand implements Callable<Integer> {
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
             if (cancel) {
-                var request = CancelNodeRemovalRequest.newBuilder().setNode(node).build();
+                var request =
+                        CancelNodeRemovalRequest.newBuilder().setNode(node).build();
                 new OperatorCalls(client).call(TopologyGrpc.getCancelNodeRemovalMethod(), request);
                 output.print(Json.of("node", node, "removed", false), node + " stays in the cluster");
                 return 0;

@@ -140,10 +140,14 @@ public final class Json {
                 of("type", "caughtUp", "channel", channel, "epoch", at.epoch(), "serial", at.serial());
             case Closed(String channel, Optional<SkeinException> cause) ->
                 of(
-                        "type", "closed",
-                        "channel", channel,
-                        "reason", cause.map(failure -> failure.reason().name()).orElse(null),
-                        "text", cause.map(Throwable::getMessage).orElse(null));
+                        "type",
+                        "closed",
+                        "channel",
+                        channel,
+                        "reason",
+                        cause.map(failure -> failure.reason().name()).orElse(null),
+                        "text",
+                        cause.map(Throwable::getMessage).orElse(null));
         };
     }
 }

@@ -83,7 +83,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     /** A node that does not respond may only be slow, so it is never declared lost by default. */
     private void requireNamed(RecoverResponse plan) {
-        if (lostNodes.isEmpty() && lostRegions.isEmpty() && !plan.getLostNodesList().isEmpty()) {
+        if (lostNodes.isEmpty()
+                && lostRegions.isEmpty()
+                && !plan.getLostNodesList().isEmpty()) {
             throw new IllegalArgumentException("--lost: not given (expected: the nodes that are gone for good; "
                     + String.join(",", plan.getLostNodesList()) + " do not respond); nothing was changed");
         }

@@ -34,7 +34,8 @@ record ReportFormat(RecoverResponse report, boolean dryRun) {
             return List.of("nothing to recover: no node is lost, and every group has a quorum");
         }
         List<String> lines = new ArrayList<>();
-        lines.add("lost nodes: " + (report.getLostNodesList().isEmpty() ? "none" : String.join(", ", report.getLostNodesList())));
+        lines.add("lost nodes: "
+                + (report.getLostNodesList().isEmpty() ? "none" : String.join(", ", report.getLostNodesList())));
         lines.add("surviving nodes: " + String.join(", ", report.getSurvivingNodesList()));
         if (report.hasControl() || !report.getShardsList().isEmpty()) {
             Output.Table table =
@@ -77,8 +78,8 @@ record ReportFormat(RecoverResponse report, boolean dryRun) {
 
     private static void row(Output.Table table, String name, GroupRecovery group) {
         String survivors = group.getReplicasList().stream()
-                .map(replica ->
-                        replica.getNode() + (replica.getVoter() ? " voter (" : " learner (") + replica.getLastIndex() + ")")
+                .map(replica -> replica.getNode() + (replica.getVoter() ? " voter (" : " learner (")
+                        + replica.getLastIndex() + ")")
                 .collect(Collectors.joining(", "));
         table.row(
                 name,
@@ -93,9 +94,10 @@ record ReportFormat(RecoverResponse report, boolean dryRun) {
             return "everything";
         }
         SurvivingReplica source = group.getReplicasList().get(0);
-        String newer =
-                "writes after " + lastEntry(group).orElse("entry " + source.getLastIndex());
-        return source.getEntriesMissing() == 0 ? newer : newer + ", and " + source.getEntriesMissing() + " older entries";
+        String newer = "writes after " + lastEntry(group).orElse("entry " + source.getLastIndex());
+        return source.getEntriesMissing() == 0
+                ? newer
+                : newer + ", and " + source.getEntriesMissing() + " older entries";
     }
 
     private static String text(NamespaceRecovery placed) {
@@ -140,7 +142,8 @@ record ReportFormat(RecoverResponse report, boolean dryRun) {
                 "namespace", group.getNamespace(),
                 "shard", group.getShard(),
                 "source", group.getSource(),
-                "replicas", group.getReplicasList().stream().map(ReportFormat::json).toList(),
+                "replicas",
+                        group.getReplicasList().stream().map(ReportFormat::json).toList(),
                 "lastEntry", lastEntry(group).orElse(""),
                 "unconfirmedEntries", group.getUnconfirmedEntries(),
                 "epoch", group.getEpoch());

@@ -74,8 +74,7 @@ public record ClusterStatus(
             CatchUp catchUp,
             boolean gateway,
             int utilizationPercent,
-            boolean leaving) {
-    }
+            boolean leaving) {}
 
     /**
      * Progress of a node whose new replicas fetch older entries from other nodes.

@@ -623,7 +623,8 @@ public final class AttachMachine implements Dialer.Events {
 
     /** Leaves the attached stream for a standby, as soon as there is one. */
     private void replace(SessionLink link) {
-        boolean waitedTooLong = state.awaitsStandby() && timers.nanoTime() - awaitingSinceNanos >= SILENCE_MAX.toNanos();
+        boolean waitedTooLong =
+                state.awaitsStandby() && timers.nanoTime() - awaitingSinceNanos >= SILENCE_MAX.toNanos();
         if (standby != null || state.isLeaving() || waitedTooLong) {
             giveUp(link);
         } else if (!state.awaitsStandby()) {

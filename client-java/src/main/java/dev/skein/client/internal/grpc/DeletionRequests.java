@@ -52,9 +52,11 @@ public final class DeletionRequests implements Deletions {
         deletion.notice().map(EncodedMessages::body).ifPresent(request::setNotice);
         return switch (deletion.selection()) {
             case Deletion.Serials serials ->
-                request.setSerials(SerialRange.newBuilder().setFirst(serials.first()).setLast(serials.last()));
+                request.setSerials(
+                        SerialRange.newBuilder().setFirst(serials.first()).setLast(serials.last()));
             case Deletion.BeforeSerial before -> request.setBeforeSerial(before.serial());
-            case Deletion.BeforeTime before -> request.setBeforeTimeMs(before.time().toEpochMilli());
+            case Deletion.BeforeTime before ->
+                request.setBeforeTimeMs(before.time().toEpochMilli());
             case Deletion.All _ -> request.setAll(true);
         };
     }

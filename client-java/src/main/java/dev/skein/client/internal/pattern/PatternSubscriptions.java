@@ -17,7 +17,8 @@ public final class PatternSubscriptions {
 
     public static PatternSubscription subscribe(
             ReopeningStreams streams, String pattern, SubscribeOptions options, PatternListener listener) {
-        var subscription = new RunningPatternSubscription(request(pattern, options.start()), options, listener, streams);
+        var subscription =
+                new RunningPatternSubscription(request(pattern, options.start()), options, listener, streams);
         streams.open(subscription.stream());
         return subscription;
     }

@@ -47,7 +47,8 @@ final class RoomListStream extends ReopeningStream<WatchRoomsRequest, RoomListUp
 
     @Override
     protected void ended(Optional<SkeinException> cause) {
-        context.callbacks().execute(() -> cause.ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null)));
+        context.callbacks()
+                .execute(() -> cause.ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null)));
     }
 
     @Override

@@ -145,7 +145,9 @@ public record RoomRequests(
                         .setNamespace(namespace)
                         .setUser(user)
                         .setLimit(limit)
-                        .build(), listener, streams);
+                        .build(),
+                listener,
+                streams);
         streams.open(stream);
         return stream;
     }

@@ -95,7 +95,8 @@ class BodyCheckTest {
 
     @Test
     void namesTheRefusedMessageAndFieldInTheMetadata() {
-        Error error = wrong(MessageBody.newBuilder().setMessageId("x".repeat(65)).build().toByteString());
+        Error error = wrong(
+                MessageBody.newBuilder().setMessageId("x".repeat(65)).build().toByteString());
 
         assertNotNull(error);
         assertEquals(
