@@ -550,9 +550,7 @@ class BackupIT {
                     await(survivor.backups().create(backup, only("saved").withAllowStale(true)));
             assertEquals(1, stale.namespaces().get(0).messages());
 
-            eventually(
-                    Duration.ofMinutes(2),
-                    () -> await(ForcedRecovery.start(survivor, lost)));
+            eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(survivor, lost)));
             Position after = publish(survivor, "saved:a", "three").position();
             publish(survivor, "saved:a", "four");
             assertEquals(

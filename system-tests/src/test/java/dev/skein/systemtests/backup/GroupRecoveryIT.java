@@ -321,9 +321,7 @@ class GroupRecoveryIT {
 
         List<String> lost = cluster.nodes().subList(1, 3);
         cluster.crash(lost);
-        eventually(
-                Duration.ofMinutes(2),
-                () -> await(ForcedRecovery.start(client, lost)));
+        eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
         assertNotEquals(
                 before.position().epoch(), publish("default:b", "b1").position().epoch());
 

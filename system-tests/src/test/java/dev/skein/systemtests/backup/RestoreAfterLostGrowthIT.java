@@ -61,9 +61,7 @@ class RestoreAfterLostGrowthIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkRestores(client, beforeLoss);
             }
         }

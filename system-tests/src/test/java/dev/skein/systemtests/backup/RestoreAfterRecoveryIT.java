@@ -95,9 +95,7 @@ class RestoreAfterRecoveryIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkRestores(client, beforeLoss);
             }
         }
@@ -201,9 +199,7 @@ class RestoreAfterRecoveryIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkOwnState(client, beforeLoss);
                 await(client.backups()
                         .restore(
@@ -292,9 +288,7 @@ class RestoreAfterRecoveryIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 publish(client, "a", "new");
                 await(client.backups().create(backup, BackupOptions.defaults()));
 
@@ -369,9 +363,7 @@ class RestoreAfterRecoveryIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkBothNamespaces(client, beforeLoss);
             }
         }
@@ -446,9 +438,7 @@ class RestoreAfterRecoveryIT {
                     cluster.crash(cluster.nodes().subList(0, 1));
                     cluster.start(cluster.nodes().subList(0, 1));
                 }
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkJoinedHistory(client, before);
             }
         }

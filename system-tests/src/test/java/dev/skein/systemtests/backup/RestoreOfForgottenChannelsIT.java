@@ -67,9 +67,7 @@ class RestoreOfForgottenChannelsIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkRestores(client, beforeLoss);
             }
         }

@@ -53,9 +53,7 @@ class RestoreOfIdleShardIT {
             cluster.crash(lost);
             cluster.start(survivor);
             try (SkeinClient client = connect(cluster, survivor)) {
-                eventually(
-                        Duration.ofMinutes(2),
-                        () -> await(ForcedRecovery.start(client, lost)));
+                eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
                 checkRestores(client, beforeLoss);
             }
         }

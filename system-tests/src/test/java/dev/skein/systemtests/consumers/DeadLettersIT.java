@@ -166,7 +166,8 @@ class DeadLettersIT {
         eventually(() -> assertEquals("two three", letters.texts("dead3")));
 
         cluster.crash(cluster.nodes("ap"));
-        List<String> lost = List.of(cluster.nodes("eu").get(0), cluster.nodes("ap").get(0));
+        List<String> lost =
+                List.of(cluster.nodes("eu").get(0), cluster.nodes("ap").get(0));
         eventually(Duration.ofMinutes(2), () -> await(ForcedRecovery.start(client, lost)));
         letters.delete(Deletion.of("hit:a", 3));
         assertEquals("two", letters.texts("dead3"));

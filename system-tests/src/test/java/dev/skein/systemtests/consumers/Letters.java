@@ -101,7 +101,8 @@ record Letters(SkeinClient client) {
     void trim(String channel) {
         NamespaceChange change = NamespaceChange.of(channel.substring(0, channel.indexOf(':')));
         await(client.admin()
-                .alterNamespace(change.withRetention(Retention.unlimited().withAge(Duration.ofSeconds(1)).withLatestPerKey())));
+                .alterNamespace(change.withRetention(
+                        Retention.unlimited().withAge(Duration.ofSeconds(1)).withLatestPerKey())));
         eventually(() -> assertEquals("", texts(channel)));
     }
 
