@@ -2,11 +2,8 @@ package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
-import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
-import dev.skein.client.recovery.Recovery;
-import dev.skein.client.topology.Regions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -36,9 +33,7 @@ public interface SkeinClient extends AutoCloseable {
     }
 
     /** Publishes one message. */
-    default CompletableFuture<Receipt> publish(String channel, OutgoingMessage message, PublishOptions options) {
-        return publish(channel, List.of(message), options).thenApply(receipts -> receipts.get(0));
-    }
+    CompletableFuture<Receipt> publish(String channel, OutgoingMessage message, PublishOptions options);
 
     /**
      * Publishes messages to one channel, in this order.
@@ -52,10 +47,7 @@ public interface SkeinClient extends AutoCloseable {
      * Completes when every publish made before this call has succeeded or failed, which takes at most their timeouts.
      * A failed publish does not fail the flush: each publish reports through its own future.
      */
-    default CompletableFuture<Void> flush() {
-        return CompletableFuture.failedFuture(
-                new UnsupportedOperationException(getClass().getName() + " does not implement flush()"));
-    }
+    CompletableFuture<Void> flush();
 
     /**
      * Follows a channel. The subscription outlives lost connections; it ends only when it is closed or the server refuses it for a
@@ -67,15 +59,13 @@ public interface SkeinClient extends AutoCloseable {
 
     /**
      * Follows a channel with a large audience. Messages, edits, appends and deletions arrive as usual. Reactions arrive
-     * as totals a few times a second, and other users' read markers not at all. In a namespace without changes, and
-     * below feature level 8, it is an ordinary subscription.
+     * as totals a few times a second, and other users' read markers not at all. In a namespace without changes, it
+     * is an ordinary subscription.
      *
      * @param options without explicit demand
      */
-    default Subscription subscribeSummarised(
-            String channel, SubscribeOptions options, SummaryOptions summaries, SummaryListener listener) {
-        throw new UnsupportedOperationException("subscribeSummarised");
-    }
+    Subscription subscribeSummarised(
+            String channel, SubscribeOptions options, SummaryOptions summaries, SummaryListener listener);
 
     /**
      * Follows a channel as a {@code Flow.Publisher}. Each subscriber gets its own subscription, started with the same options and
@@ -85,18 +75,16 @@ public interface SkeinClient extends AutoCloseable {
 
     /**
      * Follows every channel that matches a pattern, including channels that are created later. Ephemeral messages are
-     * left out. The subscription outlives lost connections. Needs feature level 6.
+     * left out. The subscription outlives lost connections.
      *
      * @param pattern {@code namespace:prefix*}, {@code namespace:*} or {@code namespace:name}
      * @param options it can start at the latest or the earliest message, at a time, or at a pattern's resume token
      */
-    default PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener) {
-        throw new UnsupportedOperationException("subscribePattern");
-    }
+    PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener);
 
     /**
      * Joins a consumer group as a worker. A message is acknowledged when the handler returns, and rejected when it
-     * throws. Delivery is at least once. Needs feature level 6.
+     * throws. Delivery is at least once.
      *
      * <pre>{@code
      * Worker worker = client.consume("archive", 8, delivery -> archive.store(delivery.message()));
@@ -109,22 +97,16 @@ public interface SkeinClient extends AutoCloseable {
     }
 
     /** Joins a consumer group as a worker. */
-    default Worker consume(String group, ConsumeOptions options, DeliveryHandler handler) {
-        throw new UnsupportedOperationException("consume");
-    }
+    Worker consume(String group, ConsumeOptions options, DeliveryHandler handler);
 
     /** Creating and operating consumer groups and webhooks. */
-    default Groups groups() {
-        throw new UnsupportedOperationException("groups");
-    }
+    Groups groups();
 
     /** Reads a page of a channel's history. */
     CompletableFuture<HistoryPage> history(HistoryQuery query);
 
     /** Reads messages with their {@link Change}s applied, each once and in its original place. */
-    default CompletableFuture<FoldedPage> foldedHistory(FoldedQuery query) {
-        throw new UnsupportedOperationException("foldedHistory");
-    }
+    CompletableFuture<FoldedPage> foldedHistory(FoldedQuery query);
 
     /**
      * Counts a user's unread messages in up to 1,000 channels of namespaces with changes.
@@ -132,14 +114,10 @@ public interface SkeinClient extends AutoCloseable {
      * @param user empty: the token's user. Only a service may name another
      * @return in the order of the channels
      */
-    default CompletableFuture<List<Unread>> unread(String user, List<String> channels) {
-        throw new UnsupportedOperationException("unread");
-    }
+    CompletableFuture<List<Unread>> unread(String user, List<String> channels);
 
     /** Rooms with participants, and a user's list of them. */
-    default Rooms rooms() {
-        throw new UnsupportedOperationException("rooms");
-    }
+    Rooms rooms();
 
     /** A channel's present extent. */
     CompletableFuture<ChannelExtent> describeChannel(String channel);
@@ -161,9 +139,7 @@ public interface SkeinClient extends AutoCloseable {
     Admin adminAt(String endpoint);
 
     /** Deleting and purging messages. */
-    default Deletions deletions() {
-        throw new UnsupportedOperationException("deletions");
-    }
+    Deletions deletions();
 
     /** Creating and restoring backups. */
     default Backups backups() {
@@ -171,24 +147,7 @@ public interface SkeinClient extends AutoCloseable {
     }
 
     /** Waiting until deleted data has left the files of every node. */
-    default Erasure erasure() {
-        throw new UnsupportedOperationException("erasure");
-    }
-
-    /** The balancer, which moves replicas and leaders between nodes. */
-    default Balancer balancer() {
-        throw new UnsupportedOperationException("balancer");
-    }
-
-    /** Adding and removing regions. */
-    default Regions regions() {
-        throw new UnsupportedOperationException("regions");
-    }
-
-    /** Forced recovery from the permanent loss of a quorum. */
-    default Recovery recovery() {
-        throw new UnsupportedOperationException("recovery");
-    }
+    Erasure erasure();
 
     /** Where this client would be sent now, best first. */
     CompletableFuture<Routes> routes();

@@ -1,8 +1,6 @@
 package dev.skein.client.admin;
 
-import dev.skein.client.balancer.BalancerStatus;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The cluster as one node knows it.
@@ -14,7 +12,6 @@ import java.util.Optional;
  * @param namespaces all namespaces
  * @param control the control group, as a shard
  * @param featureLevel the committed feature level of the cluster
- * @param balancer what the balancer is doing; empty if the node that answered runs none
  * @param warnings risky settings of the node that answered
  */
 public record ClusterStatus(
@@ -25,49 +22,12 @@ public record ClusterStatus(
         List<NamespaceHealth> namespaces,
         Shard control,
         int featureLevel,
-        Optional<BalancerStatus> balancer,
         List<String> warnings) {
 
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         namespaces = List.copyOf(namespaces);
         warnings = List.copyOf(warnings);
-    }
-
-    /** A status without warnings. */
-    public ClusterStatus(
-            String clusterId,
-            String clusterName,
-            String answeredBy,
-            List<Node> nodes,
-            List<NamespaceHealth> namespaces,
-            Shard control,
-            int featureLevel,
-            Optional<BalancerStatus> balancer) {
-        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, featureLevel, balancer, List.of());
-    }
-
-    /** A cluster without a balancer. */
-    public ClusterStatus(
-            String clusterId,
-            String clusterName,
-            String answeredBy,
-            List<Node> nodes,
-            List<NamespaceHealth> namespaces,
-            Shard control,
-            int featureLevel) {
-        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, featureLevel, Optional.empty());
-    }
-
-    /** A cluster at feature level 1. */
-    public ClusterStatus(
-            String clusterId,
-            String clusterName,
-            String answeredBy,
-            List<Node> nodes,
-            List<NamespaceHealth> namespaces,
-            Shard control) {
-        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, 1);
     }
 
     /**
@@ -114,86 +74,7 @@ public record ClusterStatus(
             CatchUp catchUp,
             boolean gateway,
             int utilizationPercent,
-            boolean leaving) {
-
-        /** A storage node that is not being removed. */
-        public Node(
-                String node,
-                String region,
-                String zone,
-                String endpoint,
-                String state,
-                boolean draining,
-                String quarantined,
-                int shardsLed,
-                int replicas,
-                int sessions,
-                long incarnation,
-                long rssBytes,
-                String disk,
-                String scrub,
-                String version,
-                int featureLevel,
-                CatchUp catchUp) {
-            this(
-                    node,
-                    region,
-                    zone,
-                    endpoint,
-                    state,
-                    draining,
-                    quarantined,
-                    shardsLed,
-                    replicas,
-                    sessions,
-                    incarnation,
-                    rssBytes,
-                    disk,
-                    scrub,
-                    version,
-                    featureLevel,
-                    catchUp,
-                    false,
-                    0,
-                    false);
-        }
-
-        /** A node of unknown version and feature level. */
-        public Node(
-                String node,
-                String region,
-                String zone,
-                String endpoint,
-                String state,
-                boolean draining,
-                String quarantined,
-                int shardsLed,
-                int replicas,
-                int sessions,
-                long incarnation,
-                long rssBytes,
-                String disk,
-                String scrub) {
-            this(
-                    node,
-                    region,
-                    zone,
-                    endpoint,
-                    state,
-                    draining,
-                    quarantined,
-                    shardsLed,
-                    replicas,
-                    sessions,
-                    incarnation,
-                    rssBytes,
-                    disk,
-                    scrub,
-                    "",
-                    0,
-                    CatchUp.NONE);
-        }
-    }
+            boolean leaving) {}
 
     /**
      * Progress of a node whose new replicas fetch older entries from other nodes.
@@ -244,36 +125,6 @@ public record ClusterStatus(
             List<LossForecast> zones,
             List<Shard> shardStatus,
             boolean autoHome) {
-
-        /** A namespace with a fixed home region. */
-        public NamespaceHealth(
-                String name,
-                SurvivalGoal survivalGoal,
-                FsyncMode fsync,
-                String homeRegion,
-                int shards,
-                int shardsLed,
-                int shardsLedAtHome,
-                boolean goalMet,
-                String goalText,
-                List<LossForecast> regions,
-                List<LossForecast> zones,
-                List<Shard> shardStatus) {
-            this(
-                    name,
-                    survivalGoal,
-                    fsync,
-                    homeRegion,
-                    shards,
-                    shardsLed,
-                    shardsLedAtHome,
-                    goalMet,
-                    goalText,
-                    regions,
-                    zones,
-                    shardStatus,
-                    false);
-        }
 
         public NamespaceHealth {
             regions = List.copyOf(regions);

@@ -46,135 +46,6 @@ public record NamespaceSpec(
         regions = List.copyOf(regions);
     }
 
-    /** Without room options. */
-    public NamespaceSpec(
-            String name,
-            int shards,
-            SurvivalGoal survivalGoal,
-            String homeRegion,
-            int voters,
-            FsyncMode fsync,
-            Retention retention,
-            Duration dedupWindow,
-            long messageBytesMax,
-            Presence presence,
-            EdgeOptions edge,
-            PayloadFormat payload,
-            List<String> regions,
-            boolean autoHome,
-            boolean changes) {
-        this(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome,
-                changes,
-                RoomOptions.none());
-    }
-
-    /** Without changes. */
-    public NamespaceSpec(
-            String name,
-            int shards,
-            SurvivalGoal survivalGoal,
-            String homeRegion,
-            int voters,
-            FsyncMode fsync,
-            Retention retention,
-            Duration dedupWindow,
-            long messageBytesMax,
-            Presence presence,
-            EdgeOptions edge,
-            PayloadFormat payload,
-            List<String> regions,
-            boolean autoHome) {
-        this(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome,
-                false);
-    }
-
-    /** In all regions, and with a fixed home region. */
-    public NamespaceSpec(
-            String name,
-            int shards,
-            SurvivalGoal survivalGoal,
-            String homeRegion,
-            int voters,
-            FsyncMode fsync,
-            Retention retention,
-            Duration dedupWindow,
-            long messageBytesMax,
-            Presence presence,
-            EdgeOptions edge,
-            PayloadFormat payload) {
-        this(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                List.of(),
-                false);
-    }
-
-    /** With the payload format {@link PayloadFormat#DEFAULT}. */
-    public NamespaceSpec(
-            String name,
-            int shards,
-            SurvivalGoal survivalGoal,
-            String homeRegion,
-            int voters,
-            FsyncMode fsync,
-            Retention retention,
-            Duration dedupWindow,
-            long messageBytesMax,
-            Presence presence,
-            EdgeOptions edge) {
-        this(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                PayloadFormat.DEFAULT);
-    }
-
     /** A namespace with the cluster's defaults. */
     public static NamespaceSpec named(String name) {
         return builder(name).build();
@@ -241,22 +112,22 @@ public record NamespaceSpec(
         return toBuilder().payload(payload).build();
     }
 
-    /** Stored in these regions only; empty: in all. Needs feature level 5. */
+    /** Stored in these regions only; empty: in all. */
     public NamespaceSpec withRegions(List<String> regions) {
         return toBuilder().regions(regions).build();
     }
 
-    /** With leaders that follow the publishers, or not. Needs feature level 5. */
+    /** With leaders that follow the publishers, or not. */
     public NamespaceSpec withAutoHome(boolean autoHome) {
         return toBuilder().autoHome(autoHome).build();
     }
 
-    /** With edits, appends, reactions and read markers. Needs feature level 7. */
+    /** With edits, appends, reactions and read markers. */
     public NamespaceSpec withChanges() {
         return toBuilder().changes(true).build();
     }
 
-    /** A copy whose channels are rooms with participants. That includes {@link #withChanges}. Needs feature level 8. */
+    /** A copy whose channels are rooms with participants. That includes {@link #withChanges}. */
     public NamespaceSpec withParticipants() {
         return withChanges().toBuilder().rooms(rooms.withParticipants(true)).build();
     }
@@ -363,13 +234,13 @@ public record NamespaceSpec(
             return this;
         }
 
-        /** Whether messages can be changed. It cannot be switched off later. Needs feature level 7. */
+        /** Whether messages can be changed. It cannot be switched off later. */
         public Builder changes(boolean changes) {
             this.changes = Optional.of(changes);
             return this;
         }
 
-        /** Sets the named room options and keeps the others. Needs feature level 8. */
+        /** Sets the named room options and keeps the others. */
         public Builder rooms(RoomOptions rooms) {
             this.rooms = this.rooms.overriddenBy(rooms);
             return this;

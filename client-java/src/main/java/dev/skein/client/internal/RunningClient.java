@@ -35,7 +35,6 @@ import dev.skein.client.Unread;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
-import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.internal.backup.RunningBackups;
@@ -59,26 +58,22 @@ import dev.skein.client.internal.core.Summaries;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
-import dev.skein.client.internal.grpc.BalancerRequests;
 import dev.skein.client.internal.grpc.DedicatedStream;
 import dev.skein.client.internal.grpc.DeletionRequests;
+import dev.skein.client.internal.grpc.EncodedCalls;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.GroupRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
-import dev.skein.client.internal.grpc.RecoveryRequests;
-import dev.skein.client.internal.grpc.RegionRequests;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.grpc.RouteFinder;
 import dev.skein.client.internal.grpc.SessionChannel;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
-import dev.skein.client.internal.pattern.PatternContext;
 import dev.skein.client.internal.pattern.PatternSubscriptions;
-import dev.skein.client.internal.rooms.RoomListStreams;
 import dev.skein.client.internal.rooms.RoomRequests;
-import dev.skein.client.recovery.Recovery;
-import dev.skein.client.topology.Regions;
+import dev.skein.client.internal.stream.ReopeningStreams;
+import dev.skein.client.internal.stream.StreamContext;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ConsumersGrpc;
@@ -145,8 +140,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     private final Optional<SuppliedCredentials> credentials;
     private final Workers workers;
-    private final PatternSubscriptions patterns;
-    private final RoomListStreams roomLists;
+    private final ReopeningStreams streams;
     private final KnownChannels channels = new KnownChannels();
 
     // Of the loop.
@@ -202,9 +196,8 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 counters,
                 DedicatedStream.opener(transport, ConsumersGrpc.getConsumeMethod(), loop),
                 this::publish));
-        PatternContext streams = new PatternContext(loop, timers, callbacks, listeners, random, counters);
-        this.patterns = new PatternSubscriptions(streams, loop::offer);
-        this.roomLists = new RoomListStreams(streams, loop::offer);
+        this.streams = new ReopeningStreams(
+                new StreamContext(loop, timers, callbacks, listeners, random, counters), loop::offer);
     }
 
     private static Callbacks callbacks(ClientSettings settings, String name) {
@@ -387,7 +380,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener) {
-        return patterns.subscribe(pattern, options, listener);
+        return PatternSubscriptions.subscribe(streams, pattern, options, listener);
     }
 
     @Override
@@ -414,7 +407,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public Rooms rooms() {
-        return new RoomRequests(requests, settings.requestTimeout(), this::publish, roomLists, "");
+        return new RoomRequests(requests, settings.requestTimeout(), this::publish, streams, "");
     }
 
     @Override
@@ -448,24 +441,14 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         return new AdminRequests(requests, callbacks, settings.requestTimeout(), Optional.of(endpoint));
     }
 
-    @Override
-    public Balancer balancer() {
-        return new BalancerRequests(adminCalls());
+    /** For the CLI, which builds and reads the protos of operator calls itself. */
+    public EncodedCalls encodedCalls() {
+        return new EncodedCalls(adminCalls());
     }
 
     @Override
     public Groups groups() {
         return new GroupRequests(adminCalls());
-    }
-
-    @Override
-    public Regions regions() {
-        return new RegionRequests(adminCalls());
-    }
-
-    @Override
-    public Recovery recovery() {
-        return new RecoveryRequests(adminCalls());
     }
 
     @Override
@@ -559,8 +542,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
             refresh.stop();
             attendance.close(cause);
             workers.abortAll(cause);
-            patterns.close(cause);
-            roomLists.close(cause);
+            streams.close(cause);
             attach.close();
             session.close(cause);
             requests.failAll(cause);
@@ -603,8 +585,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         refresh.expiresIn(link, welcome.getCredentialExpiresInMs());
         if (link instanceof SessionStream stream) {
             attendance.attached(events -> PresenceLink.open(stream.channel(), loop, events));
-            patterns.moveTo(stream.channel());
-            roomLists.moveTo(stream.channel());
+            streams.moveTo(stream.channel());
         }
         refreshWorkers();
         workers.attached(link.endpoint());
@@ -628,8 +609,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         attachedTo = null;
         attendance.detached();
         workers.detached();
-        patterns.moveTo(null);
-        roomLists.moveTo(null);
+        streams.moveTo(null);
         publishBytesMax = PUBLISH_BYTES_DEFAULT;
         routeFinder.stopWatching();
         refresh.stop();
