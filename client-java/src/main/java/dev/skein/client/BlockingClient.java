@@ -1,6 +1,5 @@
 package dev.skein.client;
 
-import dev.skein.client.backup.BackupException;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +58,6 @@ public final class BlockingClient {
      * Waits for any future of this client.
      *
      * @throws SkeinException when it failed, or when this thread was interrupted (the outcome is unknown then)
-     * @throws BackupException when a backup or a restore could not use its directory
      */
     public static <T> T await(CompletableFuture<T> future) {
         try {
@@ -72,9 +70,6 @@ public final class BlockingClient {
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof SkeinException known) {
                 throw known.rethrown();
-            }
-            if (failed.getCause() instanceof BackupException files) {
-                throw files;
             }
             SkeinException unexpected = new SkeinException(Reason.INTERNAL, String.valueOf(failed.getCause()), true);
             unexpected.initCause(failed.getCause());

@@ -1,7 +1,6 @@
 package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
-import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
@@ -163,11 +162,6 @@ public interface SkeinClient extends AutoCloseable {
     /** Deleting and purging messages. */
     default Deletions deletions() {
         throw new UnsupportedOperationException("deletions");
-    }
-
-    /** Creating and restoring backups. */
-    default Backups backups() {
-        throw new UnsupportedOperationException("backups");
     }
 
     /** Waiting until deleted data has left the files of every node. */

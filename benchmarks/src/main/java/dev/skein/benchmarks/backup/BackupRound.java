@@ -3,6 +3,7 @@ package dev.skein.benchmarks.backup;
 import static dev.skein.benchmarks.backup.ChatTraffic.NAMESPACE;
 import static dev.skein.client.BlockingClient.await;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.benchmarks.system.RestartableSkein;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
@@ -73,24 +74,24 @@ final class BackupRound {
         record("catch-up messages/s", rate(run -> traffic.catchUp(client, message -> {})));
         record(
                 "backup messages/s",
-                rate(run -> await(client.backups().create(directory.resolve("quiet-" + run), BACKUP))));
+                rate(run -> Backups.of(client).create(directory.resolve("quiet-" + run), BACKUP)));
 
         HeapProbe heap = new HeapProbe(cluster.servers());
-        CompletableFuture<BackupReport> full = client.backups().create(backup(), BACKUP.withProgress(heap));
+        CompletableFuture<BackupReport> full = CompletableFuture.supplyAsync(() -> Backups.of(client).create(backup(), BACKUP.withProgress(heap)), Thread::startVirtualThread);
         traffic.publishDuring(client, full);
         BackupReport.Namespace copied = await(full).namespaces().get(0);
         record("backup client heap MiB", heap.clientMib());
         record("backup server heap MiB", heap.serverMib());
         record("message bytes", copied.messageBytes());
         record("file bytes", copied.fileBytes());
-        BackupReport increment = await(client.backups().create(backup(), BACKUP));
+        BackupReport increment = Backups.of(client).create(backup(), BACKUP);
         record("messages of the increment", increment.namespaces().get(0).messages());
         BackupVerifier.verify(backup());
     }
 
     private void restore(RestartableSkein cluster, SkeinClient client, Map<String, Long> before) throws IOException {
         HeapProbe heap = new HeapProbe(cluster.servers());
-        await(client.backups().restore(backup(), RESTORE.withProgress(heap)));
+        Backups.of(client).restore(backup(), RESTORE.withProgress(heap));
         record("restore client heap MiB", heap.clientMib());
         record("restore server heap MiB", heap.serverMib());
         Map<String, Long> after = traffic.digests(client);
@@ -100,7 +101,7 @@ final class BackupRound {
         record("identical channels", after.size());
         record(
                 "restore messages/s",
-                rate(run -> await(client.backups().restore(backup(), RESTORE.withNewName("copy-" + run)))));
+                rate(run -> Backups.of(client).restore(backup(), RESTORE.withNewName("copy-" + run))));
     }
 
     /** The median of the runs, each of which handles all messages. */

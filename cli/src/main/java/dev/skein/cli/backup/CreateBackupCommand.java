@@ -1,5 +1,6 @@
 package dev.skein.cli.backup;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Output;
 import dev.skein.client.SkeinClient;
@@ -50,8 +51,8 @@ final class CreateBackupCommand implements Runnable {
                     "This increment is unfinished; earlier ones are not affected. Run the command again to resume.";
             BackupReport increment = location.use(
                     output,
-                    directory -> progress.await(client.backups().create(directory, options), advice),
-                    store -> progress.await(client.backups().create(store, options), advice));
+                    directory -> progress.run(() -> Backups.of(client).create(directory, options), advice),
+                    store -> progress.run(() -> Backups.of(client).create(store, options), advice));
             output.print(Increments.json(increment), Increments.table(List.of(increment)));
         }
     }

@@ -1,5 +1,6 @@
 package dev.skein.cli.backup;
 
+import java.util.function.Supplier;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.backup.BackupProgress;
@@ -25,10 +26,10 @@ final class ProgressLines implements Consumer<BackupProgress> {
         this.output = output;
     }
 
-    /** Waits for the operation. If it fails part of the way, also prints how to go on. */
-    <T> T await(CompletableFuture<T> operation, String advice) {
+    /** Runs the operation. If it fails part of the way, also prints how to go on. */
+    <T> T run(Supplier<T> operation, String advice) {
         try {
-            return BlockingClient.await(operation);
+            return operation.get();
         } catch (RuntimeException failed) {
             if (begun) {
                 output.note(advice);

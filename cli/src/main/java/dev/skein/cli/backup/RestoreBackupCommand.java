@@ -1,5 +1,6 @@
 package dev.skein.cli.backup;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
@@ -99,8 +100,8 @@ final class RestoreBackupCommand implements Runnable {
                     output,
                     location.use(
                             output,
-                            directory -> progress.await(client.backups().restore(directory, options), advice),
-                            store -> progress.await(client.backups().restore(store, options), advice)));
+                            directory -> progress.run(() -> Backups.of(client).restore(directory, options), advice),
+                            store -> progress.run(() -> Backups.of(client).restore(store, options), advice)));
         }
     }
 

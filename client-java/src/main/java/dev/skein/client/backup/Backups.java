@@ -1,36 +1,63 @@
 package dev.skein.client.backup;
 
+import dev.skein.client.SkeinClient;
+import dev.skein.client.internal.backup.BackupRun;
+import dev.skein.client.internal.backup.RestoreRun;
+import dev.skein.client.internal.backup.format.LocalStorage;
+import dev.skein.client.internal.backup.format.ObjectStorage;
+import dev.skein.client.internal.backup.format.Storage;
+import dev.skein.core.Checks;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates and restores backups. Thread-safe. Each operation runs on threads of its own, and cancelling its future stops
- * it. An operation that failed or was stopped continues when it is called again with the same arguments.
+ * Creates and restores backups of a client's cluster. Thread-safe. Each operation blocks its thread, and an interrupt
+ * stops it. An operation that failed or was stopped continues when it is called again with the same arguments.
  *
- * <p>A future fails with {@link BackupException} for a problem with the directory, and with {@code SkeinException} for
- * one with the cluster.
+ * <p>An operation throws {@link BackupException} for a problem with the directory, and {@code SkeinException} for one
+ * with the cluster.
  */
-public interface Backups {
+public final class Backups {
+
+    private final SkeinClient client;
+
+    private Backups(SkeinClient client) {
+        this.client = client;
+    }
+
+    /** The caller still owns the client, and closes it. */
+    public static Backups of(SkeinClient client) {
+        return new Backups(client);
+    }
 
     /**
      * Adds an increment to the backup in a directory, or starts a backup in an empty or missing one. The increment
      * covers every publish and deletion that was acknowledged before this call. Needs the permission BACKUP.
      */
-    CompletableFuture<BackupReport> create(Path directory, BackupOptions options);
+    public BackupReport create(Path directory, BackupOptions options) {
+        return new BackupRun(client, new LocalStorage(directory), options).run();
+    }
 
     /** The same in an object store. Of two simultaneous backups, the one that finishes later fails with IN_USE. */
-    default CompletableFuture<BackupReport> create(ObjectStore store, BackupOptions options) {
-        throw new UnsupportedOperationException("object stores");
+    public BackupReport create(ObjectStore store, BackupOptions options) {
+        return new BackupRun(client, new ObjectStorage(store), options).run();
     }
 
     /**
-     * Creates namespaces from a backup. Clients see a namespace only once it is complete. Fails with ALREADY_EXISTS, and
-     * changes nothing, if a name is taken. Needs the permission RESTORE.
+     * Creates namespaces from a backup. Clients see a namespace only once it is complete. Fails with ALREADY_EXISTS,
+     * and changes nothing, if a name is taken. Needs the permission RESTORE.
      */
-    CompletableFuture<RestoreReport> restore(Path directory, RestoreOptions options);
+    public RestoreReport restore(Path directory, RestoreOptions options) {
+        return restore(new LocalStorage(directory), options);
+    }
 
     /** The same from an object store. */
-    default CompletableFuture<RestoreReport> restore(ObjectStore store, RestoreOptions options) {
-        throw new UnsupportedOperationException("object stores");
+    public RestoreReport restore(ObjectStore store, RestoreOptions options) {
+        return restore(new ObjectStorage(store), options);
+    }
+
+    private RestoreReport restore(Storage storage, RestoreOptions options) {
+        Checks.check(
+                !options.undoRemovals() || options.until().isPresent(), "until", "none", "a time, to undo removals");
+        return new RestoreRun(client, storage, options).run();
     }
 }

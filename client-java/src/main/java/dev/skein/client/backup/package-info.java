@@ -3,8 +3,8 @@
  * dev.skein.client.backup.Backups}.
  *
  * <pre>{@code
- * client.backups().create(directory, BackupOptions.defaults()).join();
- * other.backups().restore(directory, RestoreOptions.defaults().withNamespace("chat").withShards(48)).join();
+ * Backups.of(client).create(directory, BackupOptions.defaults());
+ * Backups.of(other).restore(directory, RestoreOptions.defaults().withNamespace("chat").withShards(48));
  * }</pre>
  */
 @NullMarked

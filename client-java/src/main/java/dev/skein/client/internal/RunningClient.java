@@ -34,11 +34,9 @@ import dev.skein.client.SummaryOptions;
 import dev.skein.client.Unread;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
-import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
-import dev.skein.client.internal.backup.RunningBackups;
 import dev.skein.client.internal.consumer.WorkerContext;
 import dev.skein.client.internal.consumer.Workers;
 import dev.skein.client.internal.core.AttachMachine;
@@ -478,12 +476,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         return new DeletionRequests(adminCalls());
     }
 
-    @Override
-    public Backups backups() {
-        return new RunningBackups(adminCalls());
-    }
-
-    private AdminCalls adminCalls() {
+    AdminCalls adminCalls() {
         return new AdminCalls(requests, callbacks, settings.requestTimeout(), Optional.empty());
     }
 

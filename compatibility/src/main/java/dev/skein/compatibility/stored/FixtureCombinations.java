@@ -2,6 +2,7 @@ package dev.skein.compatibility.stored;
 
 import static dev.skein.core.testing.Eventually.eventually;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
@@ -68,18 +69,16 @@ record FixtureCombinations(Fixture fixture, FixtureCluster cluster, SkeinClient 
         groups.publish(tag + ":jobs.a", FixtureGroups.FAILS, "done");
         groups.publish(tag + ":jobs.b", "done");
         groups.consume(GroupSpec.of(tag + RESTORED, tag + ":jobs.*").unordered(), List.of(1L, 1L, 0L));
-        client.backups()
-                .create(fixture.groupBackup(), BackupOptions.defaults().withNamespace(tag))
-                .join();
+        Backups.of(client)
+                .create(fixture.groupBackup(), BackupOptions.defaults().withNamespace(tag));
         cluster.first()
                 .admin()
                 .deleteNamespace(
                         DeleteNamespaceRequest.newBuilder().setName(tag).build());
-        client.backups()
+        Backups.of(client)
                 .restore(
                         fixture.groupBackup(),
-                        RestoreOptions.defaults().withNamespace(tag).withNewName(COMBINED + tag))
-                .join();
+                        RestoreOptions.defaults().withNamespace(tag).withNewName(COMBINED + tag));
         awaitNamespace(COMBINED + tag);
         groups.awaitLag(tag + RESTORED, List.of(1L, 0L, 0L));
     }

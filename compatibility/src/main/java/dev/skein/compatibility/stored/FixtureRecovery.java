@@ -2,6 +2,7 @@ package dev.skein.compatibility.stored;
 
 import static dev.skein.core.testing.Eventually.eventually;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
@@ -69,6 +70,6 @@ final class FixtureRecovery {
 
     private static void backUp(SkeinClient client, Fixture fixture) {
         BackupOptions options = BackupOptions.defaults().withNamespace(NAMESPACE);
-        eventually(() -> client.backups().create(fixture.backup(), options).join());
+        eventually(() -> Backups.of(client).create(fixture.backup(), options));
     }
 }

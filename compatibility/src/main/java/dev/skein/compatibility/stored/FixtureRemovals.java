@@ -3,6 +3,7 @@ package dev.skein.compatibility.stored;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.core.testing.Eventually.eventually;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
@@ -90,12 +91,10 @@ final class FixtureRemovals {
     }
 
     private void restore(String name) throws IOException {
-        client.backups()
-                .create(backup, BackupOptions.defaults().withNamespace(EDITED).withKeys(true))
-                .join();
-        client.backups()
-                .restore(backup, RestoreOptions.defaults().withNamespace(EDITED).withNewName(name))
-                .join();
+        Backups.of(client)
+                .create(backup, BackupOptions.defaults().withNamespace(EDITED).withKeys(true));
+        Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withNamespace(EDITED).withNewName(name));
         awaitNamespace(name);
         publish(name + ":first", "author", "bo");
     }

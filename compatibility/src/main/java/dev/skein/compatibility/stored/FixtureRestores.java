@@ -2,6 +2,7 @@ package dev.skein.compatibility.stored;
 
 import static dev.skein.core.testing.Eventually.eventually;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
@@ -70,19 +71,17 @@ record FixtureRestores(Fixture fixture, FixtureCluster cluster, SkeinClient clie
     }
 
     private void backUp() {
-        client.backups()
+        Backups.of(client)
                 .create(
                         fixture.deltaBackup(),
-                        BackupOptions.defaults().withNamespace(SOURCE).withKeys(true))
-                .join();
+                        BackupOptions.defaults().withNamespace(SOURCE).withKeys(true));
     }
 
     private void restore(String tag) {
-        client.backups()
+        Backups.of(client)
                 .restore(
                         fixture.deltaBackup(),
-                        RestoreOptions.defaults().withNewName(RESTORED + tag).withKeys(false))
-                .join();
+                        RestoreOptions.defaults().withNewName(RESTORED + tag).withKeys(false));
         awaitNamespace(RESTORED + tag);
     }
 

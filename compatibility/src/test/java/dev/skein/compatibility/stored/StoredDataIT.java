@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
@@ -132,14 +133,12 @@ class StoredDataIT {
                     .getFirst()
                     .time();
             RestoreOptions options = RestoreOptions.defaults();
-            client.backups()
-                    .restore(fixture.backup(), options.withNewName("after"))
-                    .join();
-            client.backups()
+            Backups.of(client)
+                    .restore(fixture.backup(), options.withNewName("after"));
+            Backups.of(client)
                     .restore(
                             fixture.backup(),
-                            options.withNewName("before").withUntil(beforeLoss).withUndoRemovals(true))
-                    .join();
+                            options.withNewName("before").withUntil(beforeLoss).withUndoRemovals(true));
             eventually(() -> {
                 assertEquals(FixtureRecovery.AFTER, FixtureRecovery.texts(client, "after"));
                 assertEquals(FixtureRecovery.BEFORE, FixtureRecovery.texts(client, "before"));
@@ -172,11 +171,10 @@ class StoredDataIT {
             }
             boolean keys = BackupVerifier.verify(fixture.backup()).increments().stream()
                     .allMatch(BackupReport::keys);
-            client.backups()
+            Backups.of(client)
                     .restore(
                             fixture.backup(),
-                            RestoreOptions.defaults().withNewName("copy").withKeys(keys))
-                    .join();
+                            RestoreOptions.defaults().withNewName("copy").withKeys(keys));
             if (hasGroups(fixture)) {
                 GroupStatus restored =
                         client.groups().describe(FixtureGroups.BACKED_UP).join();
@@ -204,9 +202,8 @@ class StoredDataIT {
             }
             String group = FixtureGroups.LATE + FixtureCombinations.RESTORED;
             client.groups().delete(group).join();
-            client.backups()
-                    .restore(fixture.groupBackup(), RestoreOptions.defaults())
-                    .join();
+            Backups.of(client)
+                    .restore(fixture.groupBackup(), RestoreOptions.defaults());
             new FixtureGroups(cluster, client).awaitLag(group, List.of(1L, 0L, 0L));
         }
     }
@@ -225,14 +222,12 @@ class StoredDataIT {
                     .messages()
                     .get(0)
                     .time();
-            client.backups()
-                    .restore(fixture.deltaBackup(), latest.withNewName("latest"))
-                    .join();
-            client.backups()
+            Backups.of(client)
+                    .restore(fixture.deltaBackup(), latest.withNewName("latest"));
+            Backups.of(client)
                     .restore(
                             fixture.deltaBackup(),
-                            latest.withNewName("undone").withUntil(first).withUndoRemovals(true))
-                    .join();
+                            latest.withNewName("undone").withUntil(first).withUndoRemovals(true));
             FixtureCombinations.awaitMessages(client, "latest" + FixtureRestores.LAST_OF_FIRST_INCREMENT, 1);
             FixtureCombinations.awaitMessages(client, "undone" + FixtureRestores.MIXED, 1);
             assertEquals(

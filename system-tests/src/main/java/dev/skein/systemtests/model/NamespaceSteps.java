@@ -5,6 +5,9 @@ import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Calls.retry;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Admin;
@@ -155,10 +158,8 @@ final class NamespaceSteps {
     }
 
     void backup(Operation.Backup step) {
-        retry(() -> await(nodes.near(step.via())
-                .client()
-                .backups()
-                .create(backup, BackupOptions.defaults().withKeys(true))));
+        BackupOptions options = BackupOptions.defaults().withKeys(true);
+        retry(() -> await(start(() -> Backups.of(nodes.near(step.via()).client()).create(backup, options))));
         Instant completed = nodes.clock().now().plusMillis(50);
         // Log time can differ a little from the clock, and later messages must be later by both.
         eventually(() -> expect(
@@ -196,11 +197,16 @@ final class NamespaceSteps {
                 && newest.namespace(step.source()).onlyAddsTo(increment.contents.namespace(step.source()));
         RestoreOptions options =
                 ago == 0 ? latest : latest.withUntil(increment.completed).withUndoRemovals(!keeps);
-        Calls.change(() -> nodes.operator().backups().restore(backup, options), Reason.ALREADY_EXISTS);
+        Calls.change(() -> start(() -> Backups.of(nodes.operator()).restore(backup, options)), Reason.ALREADY_EXISTS);
         List<Model> since =
                 increments.subList(0, ago + 1).stream().map(Increment::contents).toList();
         model.restore(since, step.source(), step.namespace(), !keeps);
         readers.awaitRemovals(step.namespace() + ":");
+    }
+
+    /** Runs a blocking call on its own thread, so that waiting for it has a time limit. */
+    private static <T> CompletableFuture<T> start(Supplier<T> call) {
+        return CompletableFuture.supplyAsync(call, Thread::startVirtualThread);
     }
 
     private Admin admin() {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.function.Executable;
 import dev.skein.client.Credential;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
@@ -84,30 +85,30 @@ class BackupAccessIT {
 
     @Test
     void backupAndRestoreEachNeedTheirOwnPermissionAndKeysAlsoNeedAdmin() {
-        Backups backer = connect(key(BACKUP).text()).backups();
-        Backups restorer = connect(key(RESTORE).text()).backups();
+        Backups backer = Backups.of(connect(key(BACKUP).text()));
+        Backups restorer = Backups.of(connect(key(RESTORE).text()));
         RestoreOptions copy = RestoreOptions.defaults().withNewName("copy");
 
         assertFails(
-                Reason.PERMISSION_DENIED, connect(key(ADMIN).text()).backups().create(backup, DEFAULT));
-        assertFails(Reason.PERMISSION_DENIED, restorer.create(backup, DEFAULT));
-        assertFails(Reason.PERMISSION_DENIED, backer.create(backup, DEFAULT.withKeys(true)));
-        await(backer.create(backup, DEFAULT));
-        await(root.backups().create(backup, DEFAULT.withKeys(true)));
+                Reason.PERMISSION_DENIED, () -> Backups.of(connect(key(ADMIN).text())).create(backup, DEFAULT));
+        assertFails(Reason.PERMISSION_DENIED, () -> restorer.create(backup, DEFAULT));
+        assertFails(Reason.PERMISSION_DENIED, () -> backer.create(backup, DEFAULT.withKeys(true)));
+        backer.create(backup, DEFAULT);
+        Backups.of(root).create(backup, DEFAULT.withKeys(true));
 
-        assertFails(Reason.PERMISSION_DENIED, backer.restore(backup, copy));
-        assertFails(Reason.PERMISSION_DENIED, restorer.restore(backup, copy.withKeys(true)));
+        assertFails(Reason.PERMISSION_DENIED, () -> backer.restore(backup, copy));
+        assertFails(Reason.PERMISSION_DENIED, () -> restorer.restore(backup, copy.withKeys(true)));
         // The backup holds a key with BACKUP, which this caller could not create.
         assertFails(
                 Reason.PERMISSION_DENIED,
-                connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy.withKeys(true)));
+                () -> Backups.of(connect(key(RESTORE, ADMIN).text())).restore(backup, copy.withKeys(true)));
         await(root.admin().revokeSubject("eve"));
-        await(backer.create(backup, DEFAULT));
+        backer.create(backup, DEFAULT);
         // Without the revocation, the restored messages would be open to eve's tokens.
-        assertFails(Reason.PERMISSION_DENIED, restorer.restore(backup, copy));
+        assertFails(Reason.PERMISSION_DENIED, () -> restorer.restore(backup, copy));
         assertEquals(
                 List.of(),
-                await(connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy))
+                Backups.of(connect(key(RESTORE, ADMIN).text())).restore(backup, copy)
                         .notes());
     }
 
@@ -142,24 +143,24 @@ class BackupAccessIT {
             throws IOException {
         CreatedKey kept = key(PUBLISH);
         CreatedKey revoked = key(PUBLISH);
-        await(root.backups().create(backup, DEFAULT.withKeys(true)));
+        Backups.of(root).create(backup, DEFAULT.withKeys(true));
         await(root.admin().revokeKey(revoked.key().id()));
-        await(connect(key(BACKUP).text()).backups().create(second, DEFAULT));
+        Backups.of(connect(key(BACKUP).text())).create(second, DEFAULT);
         BackupDirectory.open(new LocalStorage(second))
                 .lastIncrement()
                 .readKeys(page -> assertEquals(0, page.getKeysCount()));
         RestoreOptions withKeys = RestoreOptions.defaults().withKeys(true);
         SkeinServer other = startNode("b", data);
         try {
-            Backups backups = connect(other, ROOT).backups();
-            await(backups.restore(second, RestoreOptions.defaults().withNewName("revocations")));
+            Backups backups = Backups.of(connect(other, ROOT));
+            backups.restore(second, RestoreOptions.defaults().withNewName("revocations"));
             assertEquals(
                     0,
-                    await(backups.restore(backup, RestoreOptions.defaults().withNewName("plain")))
+                    backups.restore(backup, RestoreOptions.defaults().withNewName("plain"))
                             .keysAdded());
             assertEquals(
                     List.of("API key " + revoked.key().id() + " is left out, because it was revoked"),
-                    await(backups.restore(backup, withKeys.withNewName("keyed")))
+                    backups.restore(backup, withKeys.withNewName("keyed"))
                             .notes());
             assertEquals(
                     1,
@@ -171,8 +172,8 @@ class BackupAccessIT {
             other.closeAtOnce();
         }
 
-        await(root.backups().create(backup, DEFAULT));
-        assertFails(Reason.NOT_FOUND, root.backups().restore(backup, withKeys.withNewName("later")));
+        Backups.of(root).create(backup, DEFAULT);
+        assertFails(Reason.NOT_FOUND, () -> Backups.of(root).restore(backup, withKeys.withNewName("later")));
     }
 
     @Test
@@ -181,23 +182,22 @@ class BackupAccessIT {
                 .createNamespace(NamespaceSpec.named("gone").withShards(1).withChanges()));
         root.blocking().publish("gone:erased", OutgoingMessage.of("private").withUser("zed"));
         BackupOptions gone = BackupOptions.defaults().withNamespace("gone");
-        await(root.backups().create(backup, gone));
+        Backups.of(root).create(backup, gone);
         Instant until = SingleNodeBackups.moment();
         await(root.erasure().eraseUser("zed", "", Duration.ofMinutes(2), progress -> {}));
-        await(root.backups().create(backup, gone));
+        Backups.of(root).create(backup, gone);
         EarlierIncrements.addWithoutRevocations(backup);
 
         RestoreOptions undo =
                 RestoreOptions.defaults().withNewName("undone").withUntil(until).withUndoRemovals(true);
-        List<String> notes = await(root.backups().restore(backup, undo)).notes();
+        List<String> notes = Backups.of(root).restore(backup, undo).notes();
 
         assertEquals("DELETED", Histories.texts(root, "undone:erased"));
         assertTrue(notes.toString().contains("revocations are those of increment 2"), notes::toString);
 
         BackupPruner.prune(backup, SingleNodeBackups.moment(), progress -> {});
 
-        List<String> pruned = await(
-                        root.backups().restore(backup, RestoreOptions.defaults().withNewName("pruned")))
+        List<String> pruned = Backups.of(root).restore(backup, RestoreOptions.defaults().withNewName("pruned"))
                 .notes();
         assertTrue(pruned.toString().contains("revocations are those of increment 2"), pruned::toString);
     }
@@ -228,8 +228,8 @@ class BackupAccessIT {
         return client;
     }
 
-    private static void assertFails(Reason reason, CompletableFuture<?> operation) {
-        SkeinException refused = assertThrows(SkeinException.class, () -> await(operation));
+    private static void assertFails(Reason reason, Executable operation) {
+        SkeinException refused = assertThrows(SkeinException.class, operation);
         assertEquals(reason, refused.reason(), refused::getMessage);
     }
 }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Change;
@@ -245,8 +246,8 @@ class BackupIT {
         restore(RESTORE);
         Position inTarget = publish(target, "feed:a", "four", "five").position();
         publish(target, "feed:b", "other");
-        await(target.backups().create(second, BackupOptions.defaults().withNamespace("feed")));
-        await(source.backups().restore(second, RESTORE.withNewName("feed2").withShards(3)));
+        Backups.of(target).create(second, BackupOptions.defaults().withNamespace("feed"));
+        Backups.of(source).restore(second, RESTORE.withNewName("feed2").withShards(3));
 
         assertNotEquals(within.epoch(), inTarget.epoch());
         for (var restored : Map.of("feed", target, "feed2", source).entrySet()) {
@@ -272,7 +273,7 @@ class BackupIT {
         Position lost = publish(source, "live:a", "lost").position();
         await(source.admin().deleteNamespace("live", kept.epoch()));
 
-        await(source.backups().restore(backup, RESTORE.withNamespace("live").withShards(3)));
+        Backups.of(source).restore(backup, RESTORE.withNamespace("live").withShards(3));
 
         assertEquals(3, publish(source, "live:a", "three").serial());
         assertEquals("one two three", texts(source, "live:a"));
@@ -410,7 +411,7 @@ class BackupIT {
     void aDeletedNamespaceComesBackOnlyByNameAndAReusedNameStartsOver() {
         createNamespace("reused");
         publish(source, "reused:a", "old", "older");
-        Instant before = await(source.backups().create(backup, only("reused"))).time();
+        Instant before = Backups.of(source).create(backup, only("reused")).time();
         await(source.admin()
                 .deleteNamespace(
                         "reused", namespace(source, "reused").orElseThrow().epoch()));
@@ -441,25 +442,25 @@ class BackupIT {
     void anInterruptedBackupAndAnInterruptedRestoreResume() {
         await(source.admin().createNamespace(NamespaceSpec.named("long").withShards(1)));
         fillLarge("long", 40);
-        assertInterrupted(source.backups().create(backup, only("long").withProgress(interruptAfter(20))));
+        assertThrows(Interruption.class, () -> Backups.of(source).create(backup, only("long").withProgress(interruptAfter(20))));
         assertThrows(BackupException.class, () -> restore(RESTORE));
 
         AtomicLong copied = new AtomicLong();
-        await(source.backups().create(backup, only("long").withProgress(progress -> copied.set(progress.messages()))));
+        Backups.of(source).create(backup, only("long").withProgress(progress -> copied.set(progress.messages())));
         assertTrue(copied.get() <= 20, copied::toString);
 
         RestoreOptions options = RESTORE.withNewName("resumed").withShards(2);
-        assertInterrupted(source.backups().restore(backup, options.withProgress(interruptAfter(30))));
+        assertThrows(Interruption.class, () -> Backups.of(source).restore(backup, options.withProgress(interruptAfter(30))));
         assertReason(Reason.NAMESPACE_RESTORING, () -> source.blocking().describeChannel("resumed:0"));
-        assertReason(Reason.ALREADY_EXISTS, () -> await(source.backups().restore(backup, options.withShards(3))));
+        assertReason(Reason.ALREADY_EXISTS, () -> Backups.of(source).restore(backup, options.withShards(3)));
         AtomicLong sent = new AtomicLong();
         RestoreReport report =
-                await(source.backups().restore(backup, options.withProgress(progress -> sent.set(progress.bytes()))));
+                Backups.of(source).restore(backup, options.withProgress(progress -> sent.set(progress.bytes())));
 
         assertTrue(report.namespaces().get(0).resumed());
         assertTrue(sent.get() < 40 * 100_000, sent::toString);
         assertSameChannels("long", source, "resumed");
-        assertReason(Reason.ALREADY_EXISTS, () -> await(source.backups().restore(backup, options)));
+        assertReason(Reason.ALREADY_EXISTS, () -> Backups.of(source).restore(backup, options));
     }
 
     @Test
@@ -475,11 +476,11 @@ class BackupIT {
             }
         };
         try {
-            await(source.backups().create(backup, only("moving").withProgress(crashOnce)));
+            Backups.of(source).create(backup, only("moving").withProgress(crashOnce));
             large.start(crashed);
             crashed.clear();
-            await(source.backups()
-                    .restore(backup, RESTORE.withNewName("moved").withShards(2).withProgress(crashOnce)));
+            Backups.of(source)
+                    .restore(backup, RESTORE.withNewName("moved").withShards(2).withProgress(crashOnce));
         } finally {
             large.start(crashed);
         }
@@ -547,7 +548,7 @@ class BackupIT {
             assertEquals("one two", texts(survivor, "saved:a"));
             large.crash(lost);
             BackupReport stale =
-                    await(survivor.backups().create(backup, only("saved").withAllowStale(true)));
+                    Backups.of(survivor).create(backup, only("saved").withAllowStale(true));
             assertEquals(1, stale.namespaces().get(0).messages());
 
             eventually(
@@ -557,7 +558,7 @@ class BackupIT {
             publish(survivor, "saved:a", "four");
             assertEquals(
                     4,
-                    await(survivor.backups().create(backup, only("saved")))
+                    Backups.of(survivor).create(backup, only("saved"))
                             .namespaces()
                             .get(0)
                             .messages());
@@ -596,13 +597,13 @@ class BackupIT {
     }
 
     private BackupReport.Namespace create(String namespace) {
-        return await(source.backups().create(backup, only(namespace)))
+        return Backups.of(source).create(backup, only(namespace))
                 .namespaces()
                 .get(0);
     }
 
     private RestoreReport restore(RestoreOptions options) {
-        return await(target.backups().restore(backup, options));
+        return Backups.of(target).restore(backup, options);
     }
 
     private static Receipt publish(SkeinClient client, String channel, String... texts) {
@@ -694,14 +695,6 @@ class BackupIT {
                 throw new Interruption();
             }
         };
-    }
-
-    private static void assertInterrupted(CompletableFuture<?> operation) {
-        assertEquals(
-                Interruption.class,
-                assertThrows(CompletionException.class, operation::join)
-                        .getCause()
-                        .getClass());
     }
 
     private static final class Interruption extends RuntimeException {

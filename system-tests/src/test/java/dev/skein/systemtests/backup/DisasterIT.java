@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import com.google.common.io.MoreFiles;
 import dev.skein.client.Deletion;
 import dev.skein.client.SkeinClient;
@@ -60,9 +61,9 @@ class DisasterIT {
                 publish(client, "a", "kept");
                 kept = createKey(client);
                 String revoked = createKey(client);
-                await(client.backups().create(backup, WITH_KEYS));
+                Backups.of(client).create(backup, WITH_KEYS);
                 await(client.admin().revokeKey(revoked));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(cluster.nodes());
@@ -70,7 +71,7 @@ class DisasterIT {
             cluster.start(cluster.nodes());
             cluster.awaitAllLed();
             try (SkeinClient client = connect(cluster, cluster.nodes())) {
-                assertOtherCluster(() -> await(client.backups().create(backup, WITH_KEYS)));
+                assertOtherCluster(() -> Backups.of(client).create(backup, WITH_KEYS));
 
                 EarlierIncrements.addOfRebuiltCluster(
                         backup, await(client.admin().namespaces()));
@@ -78,26 +79,26 @@ class DisasterIT {
                 RestoreOptions keys =
                         RestoreOptions.defaults().withNamespace("default").withKeys(true);
 
-                RestoreReport latest = await(client.backups().restore(backup, keys.withNewName("latest")));
+                RestoreReport latest = Backups.of(client).restore(backup, keys.withNewName("latest"));
                 assertTrue(latest.notes().toString().contains("are left out (1)"), latest::toString);
                 assertEquals(List.of(), await(client.admin().keys()));
 
-                await(client.backups()
-                        .restore(backup, keys.withNewName("earlier").withUntil(beforeLoss)));
+                Backups.of(client)
+                        .restore(backup, keys.withNewName("earlier").withUntil(beforeLoss));
                 assertEquals(
                         List.of(kept),
                         await(client.admin().keys()).stream().map(AccessKey::id).toList());
                 assertEquals("kept", texts(client, "earlier:a"));
 
                 // The rebuilt cluster's own namespace of that name is no copy of the lost one. A restore is.
-                await(client.backups().create(backup, WITH_KEYS));
+                Backups.of(client).create(backup, WITH_KEYS);
                 assertOtherCluster(this::prune);
                 deleteDefault(client);
-                await(client.backups()
-                        .restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true)));
-                await(client.backups().create(backup, WITH_KEYS));
+                Backups.of(client)
+                        .restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true));
+                Backups.of(client).create(backup, WITH_KEYS);
                 prune();
-                await(client.backups().restore(backup, keys.withNewName("pruned")));
+                Backups.of(client).restore(backup, keys.withNewName("pruned"));
                 assertEquals("kept", texts(client, "pruned:a"));
             }
         }
@@ -108,11 +109,11 @@ class DisasterIT {
         try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data);
                 SkeinClient client = connect(cluster, cluster.nodes())) {
             publish(client, "a", "deleted");
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
             deleteDefault(client);
             await(client.admin().createNamespace(NamespaceSpec.named("other").withShards(1)));
 
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
 
             assertEquals(1, prune().messagesRemoved());
         }
@@ -129,7 +130,7 @@ class DisasterIT {
                 copyTree(disk(cluster), copy.resolve("disk"));
                 cluster.start(cluster.nodes());
                 List.of("old", "old").forEach(text -> publish(client, "a", text));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(cluster.nodes());
             MoreFiles.deleteRecursively(disk(cluster));
@@ -144,7 +145,7 @@ class DisasterIT {
                 IntStream.range(0, 10).forEach(_ -> createKey(client));
 
                 BackupException refused = assertThrows(
-                        BackupException.class, () -> await(client.backups().create(backup, BackupOptions.defaults())));
+                        BackupException.class, () -> Backups.of(client).create(backup, BackupOptions.defaults()));
 
                 assertTrue(refused.getMessage().contains("rolled back"), refused::toString);
             }
@@ -156,13 +157,12 @@ class DisasterIT {
         try (RunningCluster cluster = aCluster().withShards(1).start(data);
                 SkeinClient client = connect(cluster, cluster.nodes("eu"))) {
             publish(client, "a", "kept");
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
             List<String> lost = without(cluster.nodes(), cluster.nodes("eu"));
             cluster.crash(lost);
             recover(client, lost);
 
-            RestoreReport report = await(
-                    client.backups().restore(backup, RestoreOptions.defaults().withNewName("copy")));
+            RestoreReport report = Backups.of(client).restore(backup, RestoreOptions.defaults().withNewName("copy"));
 
             assertEquals("kept", texts(client, "copy:a"));
             assertTrue(report.notes().toString().contains("copy has the home region eu"), report::toString);

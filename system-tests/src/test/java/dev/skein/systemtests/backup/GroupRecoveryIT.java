@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import com.google.common.collect.Lists;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
@@ -97,7 +98,7 @@ class GroupRecoveryIT {
         publish("chat:room.a", "a2");
         publish("chat:room.c", "c1");
         assertEquals(List.of("a1", "a2", "b1", "c1"), drain("current"));
-        await(client.backups().create(backup, BackupOptions.defaults().withNamespace("chat")));
+        Backups.of(client).create(backup, BackupOptions.defaults().withNamespace("chat"));
         BackupDirectory.open(new LocalStorage(backup)).lastIncrement().namespaces().get(0).getGroupsList().stream()
                 .map(group -> group.getSpec().getWebhook().getSecret())
                 .forEach(secret -> assertEquals("", secret));
@@ -140,13 +141,13 @@ class GroupRecoveryIT {
         backUp("mail");
         deleteNamespace("mail");
 
-        await(client.backups()
+        Backups.of(client)
                 .restore(
                         backup,
                         RestoreOptions.defaults()
                                 .withNewName("post")
                                 .withShards(3)
-                                .withUntil(until)));
+                                .withUntil(until));
         publish("post:a", "new");
 
         assertEquals(List.of("behind", "new", "stuck"), drain("ordered"));
@@ -167,8 +168,8 @@ class GroupRecoveryIT {
         backUp("jobs");
         deleteNamespace("jobs");
 
-        await(client.backups()
-                .restore(backup, RestoreOptions.defaults().withUntil(until).withUndoRemovals(true)));
+        Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withUntil(until).withUndoRemovals(true));
 
         assertEquals(List.of("stuck"), drain("undone"));
         deleteNamespace("jobs");
@@ -186,7 +187,7 @@ class GroupRecoveryIT {
         backUp("shop");
         deleteNamespace("shop");
 
-        await(client.backups().restore(backup, RestoreOptions.defaults().withUntil(until)));
+        Backups.of(client).restore(backup, RestoreOptions.defaults().withUntil(until));
 
         assertEquals("", Histories.texts(client, "shop:failed"));
         assertEquals(List.of("bad"), drain("billing"));
@@ -220,10 +221,10 @@ class GroupRecoveryIT {
         backUp("spare");
         deleteNamespace("jobs");
 
-        String notes = await(client.backups()
+        String notes = Backups.of(client)
                         .restore(
                                 backup,
-                                RestoreOptions.defaults().withNamespace("jobs").withUntil(until)))
+                                RestoreOptions.defaults().withNamespace("jobs").withUntil(until))
                 .notes()
                 .toString();
 
@@ -249,14 +250,14 @@ class GroupRecoveryIT {
         AtomicBoolean failed = new AtomicBoolean();
 
         // The listener holds up all copies. Its first message is the marker.
-        await(client.backups()
+        Backups.of(client)
                 .create(backup, BackupOptions.defaults().withNamespace("race").withProgress(progress -> {
                     if (progress.messages() == 1 && !failed.getAndSet(true)) {
                         failBad("racing", letters);
                     }
-                })));
+                }));
         deleteNamespace("race");
-        await(client.backups().restore(backup, RestoreOptions.defaults()));
+        Backups.of(client).restore(backup, RestoreOptions.defaults());
 
         assertTrue(failed.get());
         assertEquals("marker", Histories.texts(client, letters));
@@ -277,10 +278,10 @@ class GroupRecoveryIT {
         backUp("desk");
         deleteNamespace("desk");
 
-        String notes = await(client.backups()
+        String notes = Backups.of(client)
                         .restore(
                                 backup,
-                                RestoreOptions.defaults().withUntil(until).withUndoRemovals(true)))
+                                RestoreOptions.defaults().withUntil(until).withUndoRemovals(true))
                 .notes()
                 .toString();
 
@@ -334,7 +335,7 @@ class GroupRecoveryIT {
 
     /** Returns a time after the backup, and before whatever follows. */
     private Instant backUp(String namespace) {
-        await(client.backups().create(backup, BackupOptions.defaults().withNamespace(namespace)));
+        Backups.of(client).create(backup, BackupOptions.defaults().withNamespace(namespace));
         Instant done = Instant.now();
         eventually(() -> assertTrue(Instant.now().isAfter(done.plusMillis(1))));
         return done;
@@ -376,8 +377,8 @@ class GroupRecoveryIT {
     }
 
     private RestoreReport restoreAs(String name) {
-        return await(client.backups()
-                .restore(backup, RestoreOptions.defaults().withNewName(name).withShards(1)));
+        return Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withNewName(name).withShards(1));
     }
 
     private static void deleteNamespace(String name) {

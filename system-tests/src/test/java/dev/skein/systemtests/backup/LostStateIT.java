@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
@@ -74,7 +75,7 @@ class LostStateIT {
                 },
                 (client, beforeLoss) -> {
                     create(client, NamespaceSpec.named("later"));
-                    await(client.backups().create(backup, BackupOptions.defaults()));
+                    Backups.of(client).create(backup, BackupOptions.defaults());
                     checkNamespaces(client, beforeLoss);
                 });
     }
@@ -116,7 +117,7 @@ class LostStateIT {
                 (client, beforeLoss) -> {
                     assertEquals(4, publish(client, "rooms:a", "removed").serial());
                     await(client.deletions().delete(Deletion.of("rooms:a", 3, 4)));
-                    await(client.backups().create(backup, BackupOptions.defaults()));
+                    Backups.of(client).create(backup, BackupOptions.defaults());
                     RestoreOptions earlier =
                             RestoreOptions.defaults().withNamespace("rooms").withUntil(beforeLoss);
 
@@ -140,7 +141,7 @@ class LostStateIT {
                 (client, beforeLoss) -> {
                     publish(client, "wide:0", "new");
                     await(client.deletions().delete(Deletion.of("wide:0", 1)));
-                    await(client.backups().create(backup, BackupOptions.defaults()));
+                    Backups.of(client).create(backup, BackupOptions.defaults());
                     BackupPruner.prune(backup, beforeLoss, _ -> {});
                     RestoreOptions wide = RestoreOptions.defaults().withNamespace("wide");
                     Matcher note = Pattern.compile("restore until (\\S+Z)")
@@ -162,14 +163,14 @@ class LostStateIT {
         try (RunningCluster cluster = start(aCluster());
                 SkeinClient client = connect(cluster, cluster.nodes())) {
             await(client.groups().create(GroupSpec.of("jobs", "default:a"), GroupStart.earliest()));
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
             await(client.groups().delete("jobs"));
             await(client.groups().create(GroupSpec.of("jobs", "default:b"), GroupStart.earliest()));
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(cluster.nodes().subList(1, 3));
             recover(client, cluster.nodes().subList(1, 3));
             publish(client, "b", "new");
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
             await(client.groups().delete("jobs"));
 
             restore(client, RestoreOptions.defaults().withUntil(beforeLoss).withNewName("earlier"));
@@ -191,7 +192,7 @@ class LostStateIT {
                 publish(client, "a", "one");
                 cluster.crash(lost);
                 recover(client, lost);
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(survivor);
             cluster.start(lost);
@@ -200,7 +201,7 @@ class LostStateIT {
                 awaitControlLeader(client);
 
                 BackupException refused = assertThrows(
-                        BackupException.class, () -> await(client.backups().create(backup, BackupOptions.defaults())));
+                        BackupException.class, () -> Backups.of(client).create(backup, BackupOptions.defaults()));
 
                 assertEquals(BackupException.Problem.OTHER_CLUSTER, refused.problem(), refused::toString);
             }
@@ -223,13 +224,13 @@ class LostStateIT {
             List<String> lost = cluster.nodes().subList(1, 3);
             try (SkeinClient client = connect(cluster, survivor)) {
                 kept.accept(client);
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
                 awaitControlLeader(client);
                 missed.accept(client);
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
@@ -261,7 +262,7 @@ class LostStateIT {
     }
 
     private RestoreReport restore(SkeinClient client, RestoreOptions options) {
-        return await(client.backups().restore(backup, options));
+        return Backups.of(client).restore(backup, options);
     }
 
     private static List<String> names(RestoreReport report) {

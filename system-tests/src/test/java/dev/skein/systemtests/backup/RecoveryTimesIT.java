@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
@@ -66,19 +67,19 @@ class RecoveryTimesIT {
             cluster.crash(survivors);
             try (SkeinClient client = connect(cluster, lost)) {
                 restrict(client);
-                await(client.backups().create(backup, ROOMS.withAllowStale(true)));
+                Backups.of(client).create(backup, ROOMS.withAllowStale(true));
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
             cluster.start(survivors);
             try (SkeinClient client = connect(cluster, survivors)) {
                 SkeinException stale = assertThrows(
-                        SkeinException.class, () -> await(client.backups().create(backup, ROOMS)));
+                        SkeinException.class, () -> Backups.of(client).create(backup, ROOMS));
                 assertEquals(Reason.READ_NOT_CONFIRMED, stale.reason(), stale::toString);
 
                 RecoveryReport report = recover(client, lost);
                 Instant afterRecovery = SingleNodeBackups.moment();
-                await(client.backups().create(backup, ROOMS));
+                Backups.of(client).create(backup, ROOMS);
 
                 assertTrue(report.shards().stream()
                         .noneMatch(shard -> shard.namespace().equals("rooms")));
@@ -107,9 +108,9 @@ class RecoveryTimesIT {
                     .followRoutes(false)
                     .build()) {
                 publish(client, "rooms:a", "lost");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
                 restrict(client);
-                await(client.backups().create(backup, BackupOptions.defaults().withProgress(_ -> {
+                Backups.of(client).create(backup, BackupOptions.defaults().withProgress(_ -> {
                     if (beforeLoss.compareAndSet(null, SingleNodeBackups.moment())) {
                         cluster.crash(lost);
                         cluster.start(survivor);
@@ -117,7 +118,7 @@ class RecoveryTimesIT {
                             recover(operator, lost);
                         }
                     }
-                })));
+                }));
             }
             try (SkeinClient client = connect(cluster, survivor)) {
                 checkBothHistories(client, beforeLoss.get());
@@ -127,7 +128,7 @@ class RecoveryTimesIT {
 
     private void checkBothHistories(SkeinClient client, Instant beforeLoss) {
         Instant afterRecovery = SingleNodeBackups.moment();
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         assertRestricted(client, beforeLoss);
         restore(client, "undone", until(beforeLoss).withUndoRemovals(true));
@@ -184,7 +185,7 @@ class RecoveryTimesIT {
     }
 
     private NamespaceSpec restore(SkeinClient client, String name, RestoreOptions options) {
-        await(client.backups().restore(backup, options.withNewName(name)));
+        Backups.of(client).restore(backup, options.withNewName(name));
         return specOf(client, name);
     }
 

@@ -14,6 +14,7 @@ import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
@@ -86,7 +87,7 @@ class RestoreAfterLostGrowthIT {
         List.of("1", "2", "3").forEach(text -> publish(client, "idle:late", text));
         Instant beforeNewChannel = SingleNodeBackups.moment();
         publish(client, "idle:new", "never copied");
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
         return beforeNewChannel;
     }
 
@@ -97,7 +98,7 @@ class RestoreAfterLostGrowthIT {
         eventually(() -> await(client.admin()
                 .alterNamespace(NamespaceChange.of("default")
                         .withRetention(Retention.unlimited().withMessagesPerChannel(9)))));
-        await(client.backups().create(forGrowth, BackupOptions.defaults()));
+        Backups.of(client).create(forGrowth, BackupOptions.defaults());
         replace(client, "rooms", RestoreOptions.defaults().withShards(2));
         replace(client, "marks", RestoreOptions.defaults().withShards(2));
         replace(client, "idle", RestoreOptions.defaults().withUntil(beforeNewChannel));
@@ -107,9 +108,9 @@ class RestoreAfterLostGrowthIT {
         markRead(client, 2);
         await(client.deletions().delete(Deletion.purgeBefore("idle:purged", 2)));
         forgetAndReuse(client, "idle:early", 2);
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
         forgetAndReuse(client, "idle:late", 3);
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
     }
 
     /** A channel without messages is at the highest forgotten serial, so each call needs a higher one. */
@@ -127,7 +128,7 @@ class RestoreAfterLostGrowthIT {
         assertEquals(
                 3,
                 publish(client, "rooms:reused", "takes the serial of the ban").serial());
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         restore(client, "rooms", beforeLoss);
         restore(client, "marks", beforeLoss);
@@ -152,11 +153,11 @@ class RestoreAfterLostGrowthIT {
     private void replace(SkeinClient client, String name, RestoreOptions options) {
         long epoch = client.blocking().describeChannel(name + ":a").epoch();
         await(client.admin().deleteNamespace(name, epoch));
-        await(client.backups().restore(forGrowth, options.withNamespace(name)));
+        Backups.of(client).restore(forGrowth, options.withNamespace(name));
     }
 
     private RestoreReport restore(SkeinClient client, String name, Instant until) {
         RestoreOptions options = RestoreOptions.defaults().withNamespace(name).withUntil(until);
-        return await(client.backups().restore(backup, options.withNewName("old-" + name)));
+        return Backups.of(client).restore(backup, options.withNewName("old-" + name));
     }
 }

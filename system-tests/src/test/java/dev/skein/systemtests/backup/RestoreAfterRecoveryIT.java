@@ -11,6 +11,7 @@ import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
@@ -89,7 +90,7 @@ class RestoreAfterRecoveryIT {
                 publish(client, "b", "lost");
                 await(client.deletions().delete(Deletion.of("c", 1)));
                 await(client.erasure().eraseUser("zed", "", Duration.ofSeconds(1), progress -> {}));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = Instant.now();
             cluster.crash(lost);
@@ -111,7 +112,7 @@ class RestoreAfterRecoveryIT {
         // The survivor may not have known that it was committed.
         await(client.deletions().delete(Deletion.of("d", 1)));
         await(client.deletions().delete(Deletion.purgeBefore("purged", 2)));
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         restore(client, "earlier", beforeLoss, "before a forced recovery");
         restore(client, "later", afterLoss, "lost up to 3 backed-up messages", "(2 in default:c, default:erased)");
@@ -125,7 +126,7 @@ class RestoreAfterRecoveryIT {
         assertEquals("DELETED", texts(client, "later:erased"));
 
         await(client.groups().delete("jobs"));
-        RestoreReport undone = await(client.backups().restore(backup, undoing("undone", afterLoss)));
+        RestoreReport undone = Backups.of(client).restore(backup, undoing("undone", afterLoss));
 
         assertTrue(undone.notes().toString().contains("no increment between a forced recovery"), undone::toString);
         assertEquals("kept private new", texts(client, "undone:a"));
@@ -136,7 +137,7 @@ class RestoreAfterRecoveryIT {
         assertTrue(undone.notes().toString().contains("may repeat messages in channels that got"), undone::toString);
 
         BackupPruner.prune(backup, SingleNodeBackups.moment(), progress -> {});
-        await(client.backups().restore(backup, RestoreOptions.defaults().withNewName("pruned")));
+        Backups.of(client).restore(backup, RestoreOptions.defaults().withNewName("pruned"));
 
         assertEquals("DELETED", texts(client, "pruned:erased"));
     }
@@ -167,7 +168,7 @@ class RestoreAfterRecoveryIT {
                 change(client, "rooms:c", RoomChange.create(), add("heir"));
                 change(client, "rooms:d", RoomChange.create(), add("bob"));
                 put(client, "v0");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
                 put(client, "v1");
                 put(client, "kv:hidden", "v1");
                 client.blocking()
@@ -175,7 +176,7 @@ class RestoreAfterRecoveryIT {
                 put(client, "kv:deleted", "secret");
                 put(client, "kv:edited", "secret");
                 put(client, "kv:live", "v1");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeCrash = SingleNodeBackups.moment();
             cluster.crash(survivor);
@@ -195,7 +196,7 @@ class RestoreAfterRecoveryIT {
                 eventually(() -> await(
                         client.admin().alterNamespace(NamespaceChange.of("kv").withRetention(keyed(9)))));
                 await(client.groups().create(GroupSpec.of("jobs", "kv:key"), GroupStart.earliest()));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
@@ -205,13 +206,13 @@ class RestoreAfterRecoveryIT {
                         Duration.ofMinutes(2),
                         () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
                 checkOwnState(client, beforeLoss);
-                await(client.backups()
+                Backups.of(client)
                         .restore(
                                 backup,
                                 RestoreOptions.defaults()
                                         .withNamespace("kv")
                                         .withNewName("first")
-                                        .withUntil(beforeCrash)));
+                                        .withUntil(beforeCrash));
                 assertEquals("v1", texts(client, "first:live"));
             }
         }
@@ -235,19 +236,16 @@ class RestoreAfterRecoveryIT {
         client.blocking().publish("kv:live", OutgoingMessage.of("unrelated").withKey("other"));
         await(client.deletions().delete(Deletion.of("kv:live", 2)));
         await(client.deletions().delete(Deletion.of("kv:edited", 2)));
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         await(client.groups().delete("jobs"));
         RestoreOptions earlier = RestoreOptions.defaults().withUntil(beforeLoss);
-        RestoreReport rooms = await(
-                client.backups().restore(backup, earlier.withNamespace("rooms").withNewName("old-rooms")));
-        RestoreReport report = await(
-                client.backups().restore(backup, earlier.withNamespace("kv").withNewName("old")));
-        await(client.backups().restore(backup, earlier.withNamespace("marks").withNewName("old-marks")));
+        RestoreReport rooms = Backups.of(client).restore(backup, earlier.withNamespace("rooms").withNewName("old-rooms"));
+        RestoreReport report = Backups.of(client).restore(backup, earlier.withNamespace("kv").withNewName("old"));
+        Backups.of(client).restore(backup, earlier.withNamespace("marks").withNewName("old-marks"));
         RestoreOptions later = RestoreOptions.defaults().withUntil(afterLoss).withNamespace("kv");
-        await(client.backups().restore(backup, later.withNewName("until")));
-        RestoreReport undone = await(
-                client.backups().restore(backup, later.withNewName("undone").withUndoRemovals(true)));
+        Backups.of(client).restore(backup, later.withNewName("until"));
+        RestoreReport undone = Backups.of(client).restore(backup, later.withNewName("undone").withUndoRemovals(true));
 
         assertEquals("1 2  3", texts(client, "old-marks:a"));
         assertEquals(List.of("ann", "lost", "stays"), users(client, "old-rooms:a"));
@@ -277,7 +275,7 @@ class RestoreAfterRecoveryIT {
                 publish(client, "a", "private");
                 assertEquals("private", texts(client, "a"));
                 await(client.groups().create(GroupSpec.of("paused", "default:a"), GroupStart.earliest()));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
@@ -286,7 +284,7 @@ class RestoreAfterRecoveryIT {
                                 .withEdge(EdgeOptions.defaults().withHistory(EdgeClients.NOBODY)))));
                 await(client.groups().create(GroupSpec.of("jobs", "default:a"), GroupStart.earliest()));
                 await(client.groups().pause("paused"));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
@@ -296,7 +294,7 @@ class RestoreAfterRecoveryIT {
                         Duration.ofMinutes(2),
                         () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
                 publish(client, "a", "new");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
 
                 await(client.groups().delete("paused"));
 
@@ -331,18 +329,18 @@ class RestoreAfterRecoveryIT {
                                 .withParticipants()));
                 for (String room : ROOMS) {
                     // The backup has the last room only from after the growth.
-                    await(client.backups().create(backup, KV));
+                    Backups.of(client).create(backup, KV);
                     change(client, "kv:" + room, RoomChange.create(), add("eve"));
                     publish(client, "kv:" + room, "secret");
                     publish(client, "kv:" + room, "public");
                 }
                 long epoch = publish(client, "kv:a", "old").position().epoch();
-                await(client.backups().create(forGrowth, KV));
+                Backups.of(client).create(forGrowth, KV);
                 if (restoredToo) {
                     await(client.admin().deleteNamespace("kv", epoch));
-                    await(client.backups()
-                            .restore(forGrowth, RestoreOptions.defaults().withNamespace("kv")));
-                    await(client.backups().create(backup, KV));
+                    Backups.of(client)
+                            .restore(forGrowth, RestoreOptions.defaults().withNamespace("kv"));
+                    Backups.of(client).create(backup, KV);
                 }
                 assertEquals("old", texts(client, "kv:a"));
             }
@@ -354,16 +352,16 @@ class RestoreAfterRecoveryIT {
                         .alterNamespace(NamespaceChange.of("kv")
                                 .withRetention(Retention.unlimited().withMessagesPerChannel(9)))));
                 await(client.admin().deleteNamespace("kv", epoch));
-                await(client.backups()
+                Backups.of(client)
                         .restore(
                                 forGrowth,
-                                RestoreOptions.defaults().withNamespace("kv").withShards(2)));
+                                RestoreOptions.defaults().withNamespace("kv").withShards(2));
                 publish(client, "kv:a", "grown");
                 for (String room : ROOMS) {
                     await(client.deletions().delete(Deletion.of("kv:" + room, 3)));
                     change(client, "kv:" + room, ban("eve"));
                 }
-                await(client.backups().create(backup, KV));
+                Backups.of(client).create(backup, KV);
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
@@ -380,12 +378,12 @@ class RestoreAfterRecoveryIT {
     private void checkBothNamespaces(SkeinClient client, Instant beforeLoss) {
         publish(client, "kv:a", "back");
         Instant afterLoss = SingleNodeBackups.moment();
-        await(client.backups().create(backup, KV));
+        Backups.of(client).create(backup, KV);
 
         restore(client, "earlier", beforeLoss, "to get the lost namespace");
         restore(client, "later", afterLoss, "to get the lost namespace", "so repeat them");
-        await(client.backups().restore(backup, undoing("lost-undone", beforeLoss)));
-        await(client.backups().restore(backup, undoing("later-undone", afterLoss)));
+        Backups.of(client).restore(backup, undoing("lost-undone", beforeLoss));
+        Backups.of(client).restore(backup, undoing("later-undone", afterLoss));
 
         assertEquals("old", texts(client, "earlier:a"));
         for (String room : ROOMS) {
@@ -437,7 +435,7 @@ class RestoreAfterRecoveryIT {
                 publish(client, "kv:quiet", "all purged");
                 Receipt secret = publish(client, "kv:deleted", "secret");
                 await(client.deletions().delete(Deletion.of("kv:deleted", secret.serial())));
-                await(client.backups().create(backup, KV));
+                Backups.of(client).create(backup, KV);
                 Instant before = SingleNodeBackups.moment();
                 publish(client, "kv:a", "two");
                 assertEquals("purged one two", texts(client, "kv:a"));
@@ -462,10 +460,10 @@ class RestoreAfterRecoveryIT {
         publish(client, "kv:a", "nonsense");
         await(client.deletions().delete(Deletion.of("kv:a", 1)));
         await(client.deletions().delete(Deletion.purgeBefore("kv:quiet", 2)));
-        await(client.backups().create(backup, KV));
+        Backups.of(client).create(backup, KV);
 
         restore(client, "before", before);
-        RestoreReport undone = await(client.backups().restore(backup, undoing("after", after)));
+        RestoreReport undone = Backups.of(client).restore(backup, undoing("after", after));
 
         assertEquals("v1", texts(client, "before:key"));
         assertEquals("DELETED one", texts(client, "before:a"));
@@ -490,8 +488,8 @@ class RestoreAfterRecoveryIT {
     }
 
     private void restore(SkeinClient client, String name, Instant until, String... notes) {
-        RestoreReport report = await(client.backups()
-                .restore(backup, RestoreOptions.defaults().withNewName(name).withUntil(until)));
+        RestoreReport report = Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withNewName(name).withUntil(until));
         assertTrue(Stream.of(notes).allMatch(report.notes().toString()::contains), report::toString);
     }
 

@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
@@ -72,7 +73,7 @@ class RestoreAfterTwoRecoveriesIT {
             cluster.crash(voters.subList(0, 1));
             try (SkeinClient client = connect(cluster, voters.subList(1, 3))) {
                 publish(client, "rooms:a", "lost");
-                await(client.backups().create(backup, ROOMS));
+                Backups.of(client).create(backup, ROOMS);
             }
             Instant beforeFirstLoss = SingleNodeBackups.moment();
             cluster.crash(voters.subList(1, 3));
@@ -88,7 +89,7 @@ class RestoreAfterTwoRecoveriesIT {
             cluster.start(left.subList(0, 1));
             try (SkeinClient client = connect(cluster, left)) {
                 recover(client, left.subList(1, 3));
-                await(client.backups().create(backup, ROOMS));
+                Backups.of(client).create(backup, ROOMS);
 
                 assertRemovalsApply(client, "whole", beforeSecondLoss);
                 assertEquals(
@@ -122,31 +123,31 @@ class RestoreAfterTwoRecoveriesIT {
                 assertTrue(status.namespaces().stream().allMatch(ClusterStatus.NamespaceHealth::goalMet));
             });
             assertEquals("  secret new", texts(client, "rooms:a"));
-            await(client.backups().create(backup, ROOMS));
+            Backups.of(client).create(backup, ROOMS);
             return SingleNodeBackups.moment();
         }
     }
 
     private void replace(SkeinClient client, Instant beforeFirstLoss) {
-        long epoch = await(client.backups().create(backup, ROOMS))
+        long epoch = Backups.of(client).create(backup, ROOMS)
                 .namespaces()
                 .getFirst()
                 .epoch();
         // The control group may need a new leader.
         eventually(() -> await(client.admin().deleteNamespace("rooms", epoch)));
-        await(client.backups().restore(backup, until(beforeFirstLoss).withUndoRemovals(true)));
+        Backups.of(client).restore(backup, until(beforeFirstLoss).withUndoRemovals(true));
         await(client.admin().alterNamespace(NamespaceChange.of("rooms").withEdge(CLOSED)));
         assertEquals("  secret lost", texts(client, "rooms:a"));
         await(client.deletions().delete(Deletion.of("rooms:a", 3)));
         await(client.deletions().delete(Deletion.of("rooms:a", 4)));
         change(client, "rooms:a", ban("eve"));
         change(client, "rooms:purged", ban("eve"));
-        await(client.backups().create(backup, ROOMS));
+        Backups.of(client).create(backup, ROOMS);
     }
 
     private void assertRemovalsApply(SkeinClient client, String name, Instant time) {
         RestoreReport report =
-                await(client.backups().restore(backup, until(time).withNewName(name)));
+                Backups.of(client).restore(backup, until(time).withNewName(name));
 
         assertEquals("  DELETED new", texts(client, name + ":a"));
         assertEquals(List.of("ann"), users(client, name + ":a"));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
@@ -51,7 +52,7 @@ class RestoreOfForgottenChannelsIT {
                         .createNamespace(
                                 NamespaceSpec.named("reused").withShards(1).withRetention(forgetting)));
                 publish(client, "reused:other", "kept");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
@@ -59,9 +60,9 @@ class RestoreOfForgottenChannelsIT {
                 publish(client, "later:lost", "beyond the floor");
                 publish(client, "doubt:lost", "lost");
                 publish(client, "reused:a", "secret");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
                 forget(client, "earlier", "reused");
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
@@ -80,7 +81,7 @@ class RestoreOfForgottenChannelsIT {
         assertEquals(1, publish(client, "reused:a", "new").serial());
         Instant afterLoss = SingleNodeBackups.moment();
         forget(client, "later", "doubt");
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         RestoreOptions until = RestoreOptions.defaults().withUntil(beforeLoss);
         restore(client, "earlier", "earlier-then", until);
@@ -131,8 +132,8 @@ class RestoreOfForgottenChannelsIT {
 
     /** Returns the notes. */
     private String restore(SkeinClient client, String namespace, String newName, RestoreOptions options) {
-        return await(client.backups()
-                        .restore(backup, options.withNamespace(namespace).withNewName(newName)))
+        return Backups.of(client)
+                        .restore(backup, options.withNamespace(namespace).withNewName(newName))
                 .notes()
                 .toString();
     }

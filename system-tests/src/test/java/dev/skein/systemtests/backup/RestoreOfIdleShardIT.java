@@ -8,6 +8,7 @@ import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
@@ -41,13 +42,13 @@ class RestoreOfIdleShardIT {
                             .createNamespace(NamespaceSpec.named(name).withShards(1)));
                     publish(client, name + ":a", "first");
                 }
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(survivor);
             try (SkeinClient client = connect(cluster, lost)) {
                 publish(client, "plain:a", "lost");
                 replaceAndDelete(client);
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
@@ -65,14 +66,14 @@ class RestoreOfIdleShardIT {
         long epoch = client.blocking().describeChannel("grown:a").epoch();
         // The control group needs a new leader.
         eventually(() -> await(client.admin().deleteNamespace("grown", epoch)));
-        await(client.backups().restore(backup, RestoreOptions.defaults().withNamespace("grown")));
+        Backups.of(client).restore(backup, RestoreOptions.defaults().withNamespace("grown"));
         await(client.deletions().delete(Deletion.of("grown:a", 1)));
     }
 
     private void checkRestores(SkeinClient client, Instant beforeLoss) {
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
         Instant afterCopy = SingleNodeBackups.moment();
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         RestoreOptions plain = RestoreOptions.defaults().withNamespace("plain");
         RestoreOptions grown = RestoreOptions.defaults().withNamespace("grown");
@@ -95,7 +96,7 @@ class RestoreOfIdleShardIT {
     }
 
     private String restore(SkeinClient client, String name, RestoreOptions options) {
-        await(client.backups().restore(backup, options.withNewName(name)));
+        Backups.of(client).restore(backup, options.withNewName(name));
         return texts(client, name + ":a");
     }
 }

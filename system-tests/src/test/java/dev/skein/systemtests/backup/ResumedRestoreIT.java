@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
@@ -95,15 +96,13 @@ class ResumedRestoreIT extends SingleNodeBackups {
     }
 
     private void interrupt(RestoreOptions options) {
-        CompletableFuture<RestoreReport> restore = client.backups().restore(backup, options.withProgress(progress -> {
+        RestoreOptions failing = options.withProgress(progress -> {
             if (progress.messages() >= 10) {
                 throw new IllegalStateException("interrupted");
             }
-        }));
+        });
         assertEquals(
                 "interrupted",
-                assertThrows(CompletionException.class, restore::join)
-                        .getCause()
-                        .getMessage());
+                assertThrows(IllegalStateException.class, () -> restore(failing)).getMessage());
     }
 }

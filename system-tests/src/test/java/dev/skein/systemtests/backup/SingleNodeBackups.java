@@ -5,6 +5,7 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Change;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.FoldedQuery;
@@ -102,12 +103,12 @@ abstract class SingleNodeBackups {
     }
 
     BackupReport.Namespace create(String namespace) {
-        return await(client.backups().create(backup, BackupOptions.defaults().withNamespace(namespace)))
+        return Backups.of(client).create(backup, BackupOptions.defaults().withNamespace(namespace))
                 .namespaces()
                 .get(0);
     }
 
     RestoreReport restore(RestoreOptions options) {
-        return await(client.backups().restore(backup, options));
+        return Backups.of(client).restore(backup, options);
     }
 }

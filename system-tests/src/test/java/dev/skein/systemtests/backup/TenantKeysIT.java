@@ -5,6 +5,7 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Credential;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
@@ -92,9 +93,9 @@ class TenantKeysIT {
         SkeinClient first = connect(key("shop:*").text());
         publish(first, "shop:a");
         for (Path backup : List.of(before, after)) {
-            await(root.backups().create(backup, BackupOptions.defaults().withNamespace("shop")));
+            Backups.of(root).create(backup, BackupOptions.defaults().withNamespace("shop"));
             delete("shop");
-            await(root.backups().restore(backup, RestoreOptions.defaults()));
+            Backups.of(root).restore(backup, RestoreOptions.defaults());
             assertEquals(1, read(first, "shop:a"));
         }
         delete("shop");
@@ -104,7 +105,7 @@ class TenantKeysIT {
         assertDenied(first, "shop:a");
 
         delete("shop");
-        await(root.backups().restore(before, RestoreOptions.defaults()));
+        Backups.of(root).restore(before, RestoreOptions.defaults());
 
         assertEquals(1, read(first, "shop:a"));
         assertDenied(second, "shop:a");
@@ -114,14 +115,14 @@ class TenantKeysIT {
     void aKeyDoesNotOpenTheNextCopyOfATemplate(@TempDir Path backup) {
         create("template");
         publish(root, "template:a");
-        await(root.backups().create(backup, BackupOptions.defaults().withNamespace("template")));
+        Backups.of(root).create(backup, BackupOptions.defaults().withNamespace("template"));
         RestoreOptions asTenant = RestoreOptions.defaults().withNewName("tenant");
-        await(root.backups().restore(backup, asTenant));
+        Backups.of(root).restore(backup, asTenant);
         SkeinClient first = connect(key("tenant:*").text());
         assertEquals(1, read(first, "tenant:a"));
 
         delete("tenant");
-        await(root.backups().restore(backup, asTenant));
+        Backups.of(root).restore(backup, asTenant);
 
         assertDenied(first, "tenant:a");
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
@@ -134,21 +135,21 @@ class DeadLettersIT {
         letters.publish("shop:a", "one", "two");
         letters.rejectAndDeleteGroup("shop:a", "ops:dead");
         letters.rejectAndDeleteGroup("shop:a", "shop:dead");
-        await(client.backups()
-                .create(backup, BackupOptions.defaults().withNamespace("shop").withNamespace("ops")));
+        Backups.of(client)
+                .create(backup, BackupOptions.defaults().withNamespace("shop").withNamespace("ops"));
 
         letters.deleteNamespace("shop");
         assertEquals("", letters.texts("ops:dead"));
 
-        await(client.backups()
-                .restore(backup, RestoreOptions.defaults().withNamespace("ops").withNewName("ops2")));
-        await(client.backups()
-                .restore(backup, RestoreOptions.defaults().withNamespace("shop").withNewName("twin")));
+        Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withNamespace("ops").withNewName("ops2"));
+        Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withNamespace("shop").withNewName("twin"));
         letters.delete(Deletion.of("twin:a", 2));
         assertEquals("one", letters.texts("twin:dead"));
 
-        await(client.backups()
-                .restore(backup, RestoreOptions.defaults().withNamespace("shop").withShards(2)));
+        Backups.of(client)
+                .restore(backup, RestoreOptions.defaults().withNamespace("shop").withShards(2));
         letters.delete(Deletion.of("shop:a", 1));
         assertEquals("two", letters.texts("ops2:dead"));
         assertEquals("one", letters.texts("twin:dead"));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Change;
 import dev.skein.client.ListedRoom;
@@ -211,20 +212,20 @@ class RoomsIT {
                 .forEach(BlockingClient::await);
         say("ann", room, "early");
         BackupOptions past = BackupOptions.defaults().withNamespace("past");
-        await(client.backups().create(backup, past));
+        Backups.of(client).create(backup, past);
         Instant until = Instant.now().plusMillis(1);
         eventually(() -> assertTrue(Instant.now().isAfter(until.plusMillis(1))));
         await(as("ann").change(room, RoomChange.remove("bob")));
         say("ann", room, "late");
         create("past:young", "ann");
-        await(client.backups().create(backup, past));
+        Backups.of(client).create(backup, past);
 
         RestoreOptions restore = RestoreOptions.defaults().withNamespace("past");
         Stream.of(
                         restore.withNewName("whole").withShards(3),
                         restore.withNewName("until").withUntil(until),
                         restore.withNewName("undone").withUntil(until).withUndoRemovals(true))
-                .forEach(options -> await(client.backups().restore(backup, options)));
+                .forEach(options -> Backups.of(client).restore(backup, options));
 
         for (String name : List.of("whole", "until")) {
             assertEquals(List.of("ann OWNER", "cy MEMBER"), participants(ParticipantQuery.of(name + ":a")));

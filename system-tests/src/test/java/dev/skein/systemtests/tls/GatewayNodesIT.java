@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.backup.Backups;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.cli.SkeinCli;
@@ -183,9 +184,8 @@ class GatewayNodesIT {
             root.publish("large", OutgoingMessage.of(new byte[60_000])).join();
         }
 
-        BackupReport report = root.backups()
-                .create(directory.resolve("backup"), BackupOptions.defaults())
-                .join();
+        BackupReport report = Backups.of(root)
+                .create(directory.resolve("backup"), BackupOptions.defaults());
 
         assertTrue(report.namespaces().get(0).messageBytes() >= 20 * 60_000, report::toString);
     }

@@ -2,9 +2,13 @@ package dev.skein.client.internal.backup;
 
 import static dev.skein.client.internal.backup.format.FileThreads.await;
 
+import java.io.ByteArrayInputStream;
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import dev.skein.client.internal.EncodedCalls;
+import dev.skein.client.SkeinClient;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
-import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BeginBackupRequest;
@@ -22,14 +26,10 @@ import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.RecordBackupRequest;
-import dev.skein.proto.backup.v1.RecordBackupResponse;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /** The calls of the Backup service. All of them may be repeated. Thread-safe. */
 final class BackupCalls {
@@ -37,38 +37,37 @@ final class BackupCalls {
     /** A transfer outlasts several timeouts, so that an election or a busy shard does not end hours of work. */
     private static final int TIMEOUTS_OF_A_TRANSFER = 6;
 
-    private final AdminCalls calls;
-    private final AdminCalls transfers;
+    private final EncodedCalls calls;
+    private final Duration timeout;
+    private final Duration transferTimeout;
 
-    BackupCalls(AdminCalls calls) {
-        this.calls = calls;
-        Duration patience = calls.timeout().multipliedBy(TIMEOUTS_OF_A_TRANSFER);
-        this.transfers = new AdminCalls(calls.requests(), calls.callbacks(), patience, calls.endpoint());
+    BackupCalls(SkeinClient client) {
+        this.calls = new EncodedCalls(client);
+        this.timeout = calls.timeout();
+        this.transferTimeout = timeout.multipliedBy(TIMEOUTS_OF_A_TRANSFER);
     }
 
     BeginBackupResponse beginBackup(List<String> namespaces) {
         var request =
                 BeginBackupRequest.newBuilder().addAllNamespaces(namespaces).build();
-        return await(send(calls, (stub, answer) -> stub.beginBackup(request, answer)));
+        return await(send(BackupGrpc.getBeginBackupMethod(), request, timeout));
     }
 
     /** Returns once a replica has sent the first chunk. */
     ExportStream export(ExportRequest request) {
-        ExportStream stream = new ExportStream(transfers.timeout());
-        CompletableFuture<Boolean> opened = transfers.send(
-                true, (channel, millis, answer) -> BackupGrpc.newStub(channel).export(request, stream.attempt(answer)));
+        String method = BackupGrpc.getExportMethod().getFullMethodName();
+        var stream = new ExportStream(calls.stream(method, request.toByteArray(), transferTimeout), transferTimeout);
         try {
-            stream.awaitOpen(opened);
+            stream.awaitOpen();
             return stream;
         } catch (RuntimeException failed) {
-            opened.cancel(true);
             stream.close();
             throw failed;
         }
     }
 
     void recordBackup(RecordBackupRequest request) {
-        await(this.<RecordBackupResponse>send(calls, (stub, answer) -> stub.recordBackup(request, answer)));
+        await(send(BackupGrpc.getRecordBackupMethod(), request, timeout));
     }
 
     ExportKeysResponse exportKeys(int page, boolean withKeys) {
@@ -77,11 +76,11 @@ final class BackupCalls {
                 .setPage(page)
                 .setWithoutKeys(!withKeys)
                 .build();
-        return await(send(calls, (stub, answer) -> stub.exportKeys(request, answer)));
+        return await(send(BackupGrpc.getExportKeysMethod(), request, timeout));
     }
 
     BeginRestoreResponse beginRestore(BeginRestoreRequest request) {
-        return await(send(calls, (stub, answer) -> stub.beginRestore(request, answer)));
+        return await(send(BackupGrpc.getBeginRestoreMethod(), request, timeout));
     }
 
     /** The id of the restore that is filling a namespace. Earlier releases do not tell it. */
@@ -101,7 +100,7 @@ final class BackupCalls {
     }
 
     CompletableFuture<ImportResponse> importBatch(ImportRequest request) {
-        return send(transfers, (stub, answer) -> stub.import_(request, answer));
+        return send(BackupGrpc.getImportMethod(), request, transferTimeout);
     }
 
     FinishRestoreResponse finishRestore(String namespace, String restoreId, List<CreateGroupRequest> groups) {
@@ -111,21 +110,24 @@ final class BackupCalls {
                 .addAllGroups(groups)
                 .build();
         return await(
-                this.<FinishRestoreResponse>send(transfers, (stub, answer) -> stub.finishRestore(request, answer)));
+                send(BackupGrpc.getFinishRestoreMethod(), request, transferTimeout));
     }
 
     ImportKeysResponse importKeys(Keys keys) {
         var request = ImportKeysRequest.newBuilder().setKeys(keys).build();
-        return await(send(transfers, (stub, answer) -> stub.importKeys(request, answer)));
+        return await(send(BackupGrpc.getImportKeysMethod(), request, transferTimeout));
     }
 
-    /** An attempt gets the whole timeout: a large request on a slow link would never fit the usual few seconds. */
-    private <T> CompletableFuture<T> send(
-            AdminCalls through, BiConsumer<BackupGrpc.BackupStub, StreamObserver<T>> call) {
-        long timeoutMillis = calls.timeout().toMillis();
-        return through.send(
-                true,
-                (channel, millis, answer) -> call.accept(
-                        BackupGrpc.newStub(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS), answer));
+    static <R> R parse(MethodDescriptor<?, R> method, byte[] response) {
+        return method.parseResponse(new ByteArrayInputStream(response));
+    }
+
+    /** Cancelling the future ends the retries. */
+    private <Q extends MessageLite, R> CompletableFuture<R> send(
+            MethodDescriptor<Q, R> method, Q request, Duration retryFor) {
+        CompletableFuture<byte[]> encoded = calls.call(method.getFullMethodName(), request.toByteArray(), retryFor);
+        CompletableFuture<R> response = encoded.thenApply(bytes -> parse(method, bytes));
+        response.whenComplete((_, _) -> encoded.cancel(true));
+        return response;
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.SkeinClient;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -37,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates one increment: copies a few shards at a time, then commits. */
-final class BackupRun {
+public final class BackupRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
 
@@ -53,14 +54,14 @@ final class BackupRun {
     private final BackupOptions options;
     private final TransferMeter meter;
 
-    BackupRun(BackupCalls calls, Storage directory, BackupOptions options) {
-        this.calls = calls;
+    public BackupRun(SkeinClient client, Storage directory, BackupOptions options) {
+        this.calls = new BackupCalls(client);
         this.directory = directory;
         this.options = options;
         this.meter = new TransferMeter(options.bytesPerSecond(), options.progress(), System::nanoTime);
     }
 
-    BackupReport run() {
+    public BackupReport run() {
         BeginBackupResponse cluster = calls.beginBackup(options.namespaces());
         List<Namespace> namespaces = select(cluster.getNamespacesList());
         if (!cluster.getWithoutControlLeader()) {

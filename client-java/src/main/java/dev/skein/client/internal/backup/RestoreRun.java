@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.SkeinClient;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * One restore. The names and all checksums are checked before the cluster is changed, and all namespaces are filled
  * before the first becomes visible.
  */
-final class RestoreRun {
+public final class RestoreRun {
 
     private final BackupCalls calls;
     private final Storage directory;
@@ -37,14 +38,14 @@ final class RestoreRun {
     private final TransferMeter meter;
     private final List<String> notes = new ArrayList<>();
 
-    RestoreRun(BackupCalls calls, Storage directory, RestoreOptions options) {
-        this.calls = calls;
+    public RestoreRun(SkeinClient client, Storage directory, RestoreOptions options) {
+        this.calls = new BackupCalls(client);
         this.directory = directory;
         this.options = options;
         this.meter = new TransferMeter(options.bytesPerSecond(), options.progress(), System::nanoTime);
     }
 
-    RestoreReport run() {
+    public RestoreReport run() {
         return BackupDirectory.open(directory).read(this::restore);
     }
 

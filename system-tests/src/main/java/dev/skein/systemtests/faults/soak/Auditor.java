@@ -1,5 +1,6 @@
 package dev.skein.systemtests.faults.soak;
 
+import dev.skein.client.backup.Backups;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
@@ -33,10 +34,8 @@ record Auditor(SoakCluster cluster, Ledger ledger, Path backup) {
     }
 
     void backUp() {
-        cluster.operator
-                .backups()
-                .create(backup, BackupOptions.defaults().withKeys(true))
-                .join();
+        Backups.of(cluster.operator)
+                .create(backup, BackupOptions.defaults().withKeys(true));
         BackupPruner.prune(backup, Instant.now().minus(BACKUP_KEPT), progress -> {});
         BackupVerifier.verify(backup);
     }
@@ -46,16 +45,14 @@ record Auditor(SoakCluster cluster, Ledger ledger, Path backup) {
         long start = System.currentTimeMillis();
         backUp();
         long end = System.currentTimeMillis();
-        cluster.operator
-                .backups()
+        Backups.of(cluster.operator)
                 .restore(
                         backup,
                         RestoreOptions.defaults()
                                 .withNamespace(SoakCluster.NAMESPACE)
                                 .withNewName(RESTORED)
                                 .withShards(2)
-                                .withRetentionAge(Duration.ZERO))
-                .join();
+                                .withRetentionAge(Duration.ZERO));
         for (String channel : channels) {
             ledger.audit(
                     Rule.RESTORED,
