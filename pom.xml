@@ -26,6 +26,7 @@
     <module>region-router</module>
     <module>server</module>
     <module>client-java</module>
+    <module>tools/backup</module>
     <module>cli</module>
     <module>local-cluster</module>
     <module>dist</module>
@@ -131,6 +132,7 @@
       <dependency><groupId>dev.skein</groupId><artifactId>skein-region-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId><version>${project.version}</version></dependency>
       <dependency>
         <groupId>dev.skein</groupId>

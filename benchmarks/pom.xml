@@ -16,6 +16,7 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-local-cluster</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>

@@ -112,7 +112,6 @@
                   <artifact>dev.skein:skein-proto</artifact>
                   <includes>
                     <include>dev/skein/proto/admin/**</include>
-                    <include>dev/skein/proto/backup/**</include>
                     <include>dev/skein/proto/client/**</include>
                     <include>dev/skein/proto/edge/v1/ClientInfo*</include>
                     <include>dev/skein/proto/edge/v1/Edge.class</include>

@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-system-tests</artifactId></dependency>
     <dependency>
       <groupId>dev.skein</groupId>

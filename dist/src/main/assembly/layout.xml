@@ -105,6 +105,7 @@
         <exclude>org.apache.httpcomponents.*:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
         <exclude>dev.skein:skein-client</exclude>
+        <exclude>dev.skein:skein-backup</exclude>
         <exclude>dev.skein:skein-cli</exclude>
         <exclude>dev.skein:skein-local-cluster</exclude>
         <exclude>dev.skein:skein-replication:test-jar</exclude>
@@ -116,6 +117,7 @@
       <outputDirectory>lib/tools</outputDirectory>
       <includes>
         <include>dev.skein:skein-client</include>
+        <include>dev.skein:skein-backup</include>
         <include>dev.skein:skein-cli</include>
         <include>dev.skein:skein-local-cluster</include>
         <include>dev.skein:skein-replication:test-jar</include>

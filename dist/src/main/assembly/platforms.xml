@@ -59,6 +59,7 @@
     <uncompressed jar="lib/skein-replication-*.jar"/>
     <uncompressed jar="lib/skein-server-*.jar"/>
     <uncompressed jar="lib/tools/skein-client-*.jar"/>
+    <uncompressed jar="lib/tools/skein-backup-*.jar"/>
     <uncompressed jar="lib/s3/s3-*.jar"/>
     <uncompressed jar="lib/s3/regions-*.jar"/>
     <uncompressed jar="lib/s3/sdk-core-*.jar"/>

@@ -32,7 +32,8 @@ class ArchitectureTest {
     private static final Pattern GENERATED = Pattern.compile(".*/dev/skein/proto/\\w+/v1/.*");
 
     private static final List<String> MODULES = List.of(
-            "proto core jraft-queues replication region-router server client-java cli local-cluster dist".split(" "));
+            "proto core jraft-queues replication region-router server client-java tools/backup cli local-cluster dist"
+                    .split(" "));
 
     /** Each uses only those before it. The composition root is between the last two. */
     private static final List<String> LAYERS = List.of(
@@ -245,10 +246,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void theClientDependsOnTheWireAndTheCoreOnly() {
+    void theClientAndBackupDependOnTheWireAndTheCoreOnly() {
         noClasses()
                 .that()
-                .resideInAPackage("dev.skein.client..")
+                .resideInAnyPackage("dev.skein.client..", "dev.skein.backup..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("dev.skein.replication..", "dev.skein.router..", "dev.skein.server..")

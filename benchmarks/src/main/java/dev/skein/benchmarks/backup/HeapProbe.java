@@ -2,7 +2,7 @@ package dev.skein.benchmarks.backup;
 
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.measure.Memory;
-import dev.skein.client.backup.BackupProgress;
+import dev.skein.backup.model.BackupProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

@@ -1,7 +1,9 @@
 package dev.skein.cli.backup;
 
+import java.util.function.Consumer;
+import dev.skein.backup.store.S3Store;
 import dev.skein.cli.output.Output;
-import dev.skein.client.backup.ObjectStore;
+import dev.skein.backup.store.ObjectStore;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.core.text.Durations;
@@ -48,13 +50,9 @@ final class BackupLocation {
                 location.replaceFirst("//.*@", "//***@"),
                 "a directory, or s3://BUCKET/PREFIX");
         Duration patience = Durations.parseLimit("--s3-retry-for", retryFor);
-        S3Retries retries = new S3Retries(
-                patience,
-                TimeSource.system(),
-                Thread::sleep,
-                failure -> output.note("The store is unavailable; retrying for up to " + Durations.format(patience)
-                        + ": " + S3Store.describe(failure)));
-        try (S3Store store = new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle, retries)) {
+        Consumer<String> onRetry = why ->
+                output.note("The store is unavailable; retrying for up to " + Durations.format(patience) + ": " + why);
+        try (S3Store store = new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle, patience, onRetry)) {
             return inStore.apply(store);
         }
     }

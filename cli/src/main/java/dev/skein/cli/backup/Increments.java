@@ -2,7 +2,7 @@ package dev.skein.cli.backup;
 
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.client.backup.BackupReport;
+import dev.skein.backup.model.BackupReport;
 import java.util.List;
 import java.util.Map;
 

@@ -3,7 +3,7 @@ package dev.skein.cli.backup;
 import java.util.function.Supplier;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
-import dev.skein.client.backup.BackupProgress;
+import dev.skein.backup.model.BackupProgress;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

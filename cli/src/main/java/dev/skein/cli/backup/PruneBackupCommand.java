@@ -2,8 +2,8 @@ package dev.skein.cli.backup;
 
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.client.backup.PruneReport;
-import dev.skein.client.backup.offline.BackupPruner;
+import dev.skein.backup.model.PruneReport;
+import dev.skein.backup.BackupPruner;
 import dev.skein.core.text.Durations;
 import java.time.Duration;
 import java.time.Instant;

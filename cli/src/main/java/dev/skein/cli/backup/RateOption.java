@@ -1,6 +1,6 @@
 package dev.skein.cli.backup;
 
-import dev.skein.client.backup.BackupOptions;
+import dev.skein.backup.model.BackupOptions;
 import dev.skein.core.text.Sizes;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,14 +1,14 @@
 package dev.skein.cli.backup;
 
-import dev.skein.client.backup.Backups;
+import dev.skein.backup.Backups;
 import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.SurvivalGoal;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.RestoreReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import java.time.Clock;

@@ -2,8 +2,8 @@ package dev.skein.cli.backup;
 
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.client.backup.BackupContents;
-import dev.skein.client.backup.offline.BackupVerifier;
+import dev.skein.backup.model.BackupContents;
+import dev.skein.backup.BackupVerifier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -3,12 +3,12 @@ package dev.skein.compatibility.stored;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.core.testing.Eventually.eventually;
 
-import dev.skein.client.backup.Backups;
+import dev.skein.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.RestoreOptions;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
 import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;

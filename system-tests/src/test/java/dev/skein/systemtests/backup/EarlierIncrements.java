@@ -1,11 +1,11 @@
 package dev.skein.systemtests.backup;
 
 import dev.skein.client.admin.Namespace;
-import dev.skein.client.internal.backup.format.BackupDirectory;
-import dev.skein.client.internal.backup.format.BackupWriter;
-import dev.skein.client.internal.backup.format.Increment;
-import dev.skein.client.internal.backup.format.IncrementWriter;
-import dev.skein.client.internal.backup.format.LocalStorage;
+import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.internal.format.BackupWriter;
+import dev.skein.backup.internal.format.Increment;
+import dev.skein.backup.internal.format.IncrementWriter;
+import dev.skein.backup.internal.format.LocalStorage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;

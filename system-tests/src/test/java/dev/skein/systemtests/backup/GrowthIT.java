@@ -18,7 +18,7 @@ import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.Unread;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.backup.offline.BackupVerifier;
+import dev.skein.backup.BackupVerifier;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

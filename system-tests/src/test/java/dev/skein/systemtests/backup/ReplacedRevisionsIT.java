@@ -10,7 +10,7 @@ import dev.skein.client.FoldedMessage;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.backup.RestoreReport;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.core.Limits;
 import java.time.Instant;
 import java.util.List;

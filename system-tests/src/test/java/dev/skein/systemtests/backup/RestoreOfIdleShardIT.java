@@ -8,12 +8,12 @@ import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.skein.client.backup.Backups;
+import dev.skein.backup.Backups;
 import dev.skein.client.Deletion;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.RestoreOptions;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;

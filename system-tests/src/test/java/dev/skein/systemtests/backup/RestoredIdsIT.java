@@ -11,7 +11,7 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
-import dev.skein.client.backup.offline.BackupPruner;
+import dev.skein.backup.BackupPruner;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.client.backup.Backups;
+import dev.skein.backup.Backups;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.RestoreReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.skein.systemtests.faults.soak;
 
-import dev.skein.client.backup.Backups;
+import dev.skein.backup.Backups;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.offline.BackupPruner;
-import dev.skein.client.backup.offline.BackupVerifier;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.BackupVerifier;
 import dev.skein.systemtests.faults.soak.Findings.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
