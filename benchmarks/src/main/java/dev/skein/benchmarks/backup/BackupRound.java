@@ -3,14 +3,14 @@ package dev.skein.benchmarks.backup;
 import static dev.skein.benchmarks.backup.ChatTraffic.NAMESPACE;
 import static dev.skein.client.BlockingClient.await;
 
+import dev.skein.backup.BackupVerifier;
 import dev.skein.backup.Backups;
-import dev.skein.benchmarks.system.RestartableSkein;
-import dev.skein.client.SkeinClient;
-import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.backup.model.BackupOptions;
 import dev.skein.backup.model.BackupReport;
 import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.BackupVerifier;
+import dev.skein.benchmarks.system.RestartableSkein;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.core.FileTree;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.NamespacePlan;
@@ -72,12 +72,11 @@ final class BackupRound {
 
     private void backUp(RestartableSkein cluster, SkeinClient client) throws IOException {
         record("catch-up messages/s", rate(run -> traffic.catchUp(client, message -> {})));
-        record(
-                "backup messages/s",
-                rate(run -> Backups.of(client).create(directory.resolve("quiet-" + run), BACKUP)));
+        record("backup messages/s", rate(run -> Backups.of(client).create(directory.resolve("quiet-" + run), BACKUP)));
 
         HeapProbe heap = new HeapProbe(cluster.servers());
-        CompletableFuture<BackupReport> full = CompletableFuture.supplyAsync(() -> Backups.of(client).create(backup(), BACKUP.withProgress(heap)), Thread::startVirtualThread);
+        CompletableFuture<BackupReport> full = CompletableFuture.supplyAsync(
+                () -> Backups.of(client).create(backup(), BACKUP.withProgress(heap)), Thread::startVirtualThread);
         traffic.publishDuring(client, full);
         BackupReport.Namespace copied = await(full).namespaces().get(0);
         record("backup client heap MiB", heap.clientMib());

@@ -1,8 +1,8 @@
 package dev.skein.benchmarks.backup;
 
+import dev.skein.backup.model.BackupProgress;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.measure.Memory;
-import dev.skein.backup.model.BackupProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

@@ -1,14 +1,13 @@
 package dev.skein.cli.backup;
 
-import java.util.function.Consumer;
+import dev.skein.backup.store.ObjectStore;
 import dev.skein.backup.store.S3Store;
 import dev.skein.cli.output.Output;
-import dev.skein.backup.store.ObjectStore;
 import dev.skein.core.Checks;
-import dev.skein.core.TimeSource;
 import dev.skein.core.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,7 +51,8 @@ final class BackupLocation {
         Duration patience = Durations.parseLimit("--s3-retry-for", retryFor);
         Consumer<String> onRetry = why ->
                 output.note("The store is unavailable; retrying for up to " + Durations.format(patience) + ": " + why);
-        try (S3Store store = new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle, patience, onRetry)) {
+        try (S3Store store =
+                new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle, patience, onRetry)) {
             return inStore.apply(store);
         }
     }

@@ -1,11 +1,11 @@
 package dev.skein.cli.backup;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Output;
 import dev.skein.client.SkeinClient;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.BackupReport;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

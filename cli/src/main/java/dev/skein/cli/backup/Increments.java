@@ -1,8 +1,8 @@
 package dev.skein.cli.backup;
 
+import dev.skein.backup.model.BackupReport;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.backup.model.BackupReport;
 import java.util.List;
 import java.util.Map;
 

@@ -1,14 +1,12 @@
 package dev.skein.cli.backup;
 
-import java.util.function.Supplier;
-import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
 import dev.skein.backup.model.BackupProgress;
+import dev.skein.cli.output.Output;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Prints progress on standard error, once a second at first and then ever less often. One thread at a time. */
 final class ProgressLines implements Consumer<BackupProgress> {

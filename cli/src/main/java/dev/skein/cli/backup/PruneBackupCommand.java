@@ -1,9 +1,9 @@
 package dev.skein.cli.backup;
 
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.model.PruneReport;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.backup.model.PruneReport;
-import dev.skein.backup.BackupPruner;
 import dev.skein.core.text.Durations;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,14 +1,14 @@
 package dev.skein.cli.backup;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.SurvivalGoal;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.RestoreReport;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import java.time.Clock;
@@ -56,7 +56,7 @@ final class RestoreBackupCommand implements Runnable {
 
     @Option(
             names = "--undo-removals",
-            description = "With --until: bring back what was deleted, purged or trimmed after TIME.")
+            description = "With --until: bring back what was deleted, trimmed or lost in a recovery after TIME.")
     private boolean undoRemovals;
 
     @Option(names = "--shards", paramLabel = "N", description = "1 to 1024. Default: as in the backup.")
@@ -83,7 +83,7 @@ final class RestoreBackupCommand implements Runnable {
             description = "ZONE or REGION. Default: as in the backup, if possible.")
     private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
 
-    @Option(names = "--keys", description = "Also add the API keys of the last increment, and any lost after --until.")
+    @Option(names = "--keys", description = "Also add the API keys of the restored history.")
     private boolean keys;
 
     @Mixin

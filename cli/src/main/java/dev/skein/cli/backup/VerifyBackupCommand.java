@@ -1,9 +1,9 @@
 package dev.skein.cli.backup;
 
+import dev.skein.backup.BackupVerifier;
+import dev.skein.backup.model.BackupContents;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.backup.model.BackupContents;
-import dev.skein.backup.BackupVerifier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -58,7 +58,8 @@ public final class EncodedCalls {
      */
     public CompletableFuture<byte[]> call(String method, byte[] request, Duration retryFor) {
         return calls.requests().send(retryFor, true, (channel, _, response) -> {
-            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout().toMillis(), TimeUnit.MILLISECONDS);
+            CallOptions options =
+                    CallOptions.DEFAULT.withDeadlineAfter(timeout().toMillis(), TimeUnit.MILLISECONDS);
             ClientCalls.asyncUnaryCall(channel.newCall(method(method, MethodType.UNARY), options), request, response);
         });
     }

@@ -3,13 +3,13 @@ package dev.skein.compatibility.stored;
 import static dev.skein.core.testing.Eventually.eventually;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
 import dev.skein.client.SkeinClient;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Webhook;

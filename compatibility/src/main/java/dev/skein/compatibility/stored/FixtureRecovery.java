@@ -3,11 +3,11 @@ package dev.skein.compatibility.stored;
 import static dev.skein.core.testing.Eventually.eventually;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
-import dev.skein.backup.model.BackupOptions;
 import dev.skein.client.recovery.RecoveryRequest;
 import java.io.IOException;
 import java.nio.file.Files;

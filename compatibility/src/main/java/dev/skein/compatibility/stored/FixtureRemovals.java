@@ -4,11 +4,11 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.core.testing.Eventually.eventually;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
 import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;

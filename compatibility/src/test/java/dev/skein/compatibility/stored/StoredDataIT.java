@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupVerifier;
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupReport;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
@@ -16,9 +19,6 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PatternGap;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
-import dev.skein.backup.model.BackupReport;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.BackupVerifier;
 import dev.skein.client.groups.GroupStatus;
 import dev.skein.compatibility.stored.Fixture.Published;
 import dev.skein.core.FileTree;
@@ -133,8 +133,7 @@ class StoredDataIT {
                     .getFirst()
                     .time();
             RestoreOptions options = RestoreOptions.defaults();
-            Backups.of(client)
-                    .restore(fixture.backup(), options.withNewName("after"));
+            Backups.of(client).restore(fixture.backup(), options.withNewName("after"));
             Backups.of(client)
                     .restore(
                             fixture.backup(),
@@ -202,8 +201,7 @@ class StoredDataIT {
             }
             String group = FixtureGroups.LATE + FixtureCombinations.RESTORED;
             client.groups().delete(group).join();
-            Backups.of(client)
-                    .restore(fixture.groupBackup(), RestoreOptions.defaults());
+            Backups.of(client).restore(fixture.groupBackup(), RestoreOptions.defaults());
             new FixtureGroups(cluster, client).awaitLag(group, List.of(1L, 0L, 0L));
         }
     }
@@ -222,8 +220,7 @@ class StoredDataIT {
                     .messages()
                     .get(0)
                     .time();
-            Backups.of(client)
-                    .restore(fixture.deltaBackup(), latest.withNewName("latest"));
+            Backups.of(client).restore(fixture.deltaBackup(), latest.withNewName("latest"));
             Backups.of(client)
                     .restore(
                             fixture.deltaBackup(),

@@ -5,9 +5,10 @@ import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Calls.retry;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
+import dev.skein.backup.BackupPruner;
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Admin;
@@ -16,9 +17,6 @@ import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RoomOptions;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.BackupPruner;
 import dev.skein.client.erasure.ErasureReport;
 import dev.skein.systemtests.model.nodes.Calls;
 import dev.skein.systemtests.model.nodes.Nodes;
@@ -34,6 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Creates, alters, erases, backs up and restores namespaces. */
 final class NamespaceSteps {
@@ -159,7 +159,8 @@ final class NamespaceSteps {
 
     void backup(Operation.Backup step) {
         BackupOptions options = BackupOptions.defaults().withKeys(true);
-        retry(() -> await(start(() -> Backups.of(nodes.near(step.via()).client()).create(backup, options))));
+        retry(() ->
+                await(start(() -> Backups.of(nodes.near(step.via()).client()).create(backup, options))));
         Instant completed = nodes.clock().now().plusMillis(50);
         // Log time can differ a little from the clock, and later messages must be later by both.
         eventually(() -> expect(

@@ -9,7 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.function.Executable;
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.Backups;
+import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.internal.format.LocalStorage;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Credential;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
@@ -21,12 +26,6 @@ import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.Backups;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.BackupPruner;
-import dev.skein.backup.internal.format.BackupDirectory;
-import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.ExportKeysRequest;
 import dev.skein.server.SkeinServer;
@@ -45,10 +44,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may back up and restore, and API keys in backups. */
@@ -90,7 +89,8 @@ class BackupAccessIT {
         RestoreOptions copy = RestoreOptions.defaults().withNewName("copy");
 
         assertFails(
-                Reason.PERMISSION_DENIED, () -> Backups.of(connect(key(ADMIN).text())).create(backup, DEFAULT));
+                Reason.PERMISSION_DENIED,
+                () -> Backups.of(connect(key(ADMIN).text())).create(backup, DEFAULT));
         assertFails(Reason.PERMISSION_DENIED, () -> restorer.create(backup, DEFAULT));
         assertFails(Reason.PERMISSION_DENIED, () -> backer.create(backup, DEFAULT.withKeys(true)));
         backer.create(backup, DEFAULT);
@@ -108,7 +108,8 @@ class BackupAccessIT {
         assertFails(Reason.PERMISSION_DENIED, () -> restorer.restore(backup, copy));
         assertEquals(
                 List.of(),
-                Backups.of(connect(key(RESTORE, ADMIN).text())).restore(backup, copy)
+                Backups.of(connect(key(RESTORE, ADMIN).text()))
+                        .restore(backup, copy)
                         .notes());
     }
 
@@ -160,8 +161,7 @@ class BackupAccessIT {
                             .keysAdded());
             assertEquals(
                     List.of("API key " + revoked.key().id() + " is left out, because it was revoked"),
-                    backups.restore(backup, withKeys.withNewName("keyed"))
-                            .notes());
+                    backups.restore(backup, withKeys.withNewName("keyed")).notes());
             assertEquals(
                     1,
                     connect(other, kept.text())
@@ -197,7 +197,8 @@ class BackupAccessIT {
 
         BackupPruner.prune(backup, SingleNodeBackups.moment(), progress -> {});
 
-        List<String> pruned = Backups.of(root).restore(backup, RestoreOptions.defaults().withNewName("pruned"))
+        List<String> pruned = Backups.of(root)
+                .restore(backup, RestoreOptions.defaults().withNewName("pruned"))
                 .notes();
         assertTrue(pruned.toString().contains("revocations are those of increment 2"), pruned::toString);
     }

@@ -12,7 +12,16 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.BackupVerifier;
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupException;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupProgress;
+import dev.skein.backup.model.BackupReport;
+import dev.skein.backup.model.PruneReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Change;
@@ -31,15 +40,6 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.Retention;
-import dev.skein.backup.model.BackupException;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.BackupProgress;
-import dev.skein.backup.model.BackupReport;
-import dev.skein.backup.model.PruneReport;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.RestoreReport;
-import dev.skein.backup.BackupPruner;
-import dev.skein.backup.BackupVerifier;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.systemtests.cluster.RunningCluster;
 import dev.skein.wire.ChannelHash;
@@ -56,8 +56,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -422,7 +420,7 @@ class BackupIT {
                 "default",
                 restore(RESTORE.withNewName("all")).namespaces().get(0).source());
         RestoreReport byName = restore(RESTORE.withNamespace("reused").withNewName("by-name"));
-        assertTrue(byName.notes().contains("reused was deleted after its last increment"), byName::toString);
+        assertTrue(byName.notes().contains("reused was deleted or lost after its last increment"), byName::toString);
         assertEquals("old older", texts(target, "by-name:a"));
 
         await(source.admin().createNamespace(NamespaceSpec.named("reused").withShards(1)));
@@ -442,7 +440,9 @@ class BackupIT {
     void anInterruptedBackupAndAnInterruptedRestoreResume() {
         await(source.admin().createNamespace(NamespaceSpec.named("long").withShards(1)));
         fillLarge("long", 40);
-        assertThrows(Interruption.class, () -> Backups.of(source).create(backup, only("long").withProgress(interruptAfter(20))));
+        assertThrows(
+                Interruption.class,
+                () -> Backups.of(source).create(backup, only("long").withProgress(interruptAfter(20))));
         assertThrows(BackupException.class, () -> restore(RESTORE));
 
         AtomicLong copied = new AtomicLong();
@@ -450,7 +450,8 @@ class BackupIT {
         assertTrue(copied.get() <= 20, copied::toString);
 
         RestoreOptions options = RESTORE.withNewName("resumed").withShards(2);
-        assertThrows(Interruption.class, () -> Backups.of(source).restore(backup, options.withProgress(interruptAfter(30))));
+        assertThrows(
+                Interruption.class, () -> Backups.of(source).restore(backup, options.withProgress(interruptAfter(30))));
         assertReason(Reason.NAMESPACE_RESTORING, () -> source.blocking().describeChannel("resumed:0"));
         assertReason(Reason.ALREADY_EXISTS, () -> Backups.of(source).restore(backup, options.withShards(3)));
         AtomicLong sent = new AtomicLong();
@@ -558,7 +559,8 @@ class BackupIT {
             publish(survivor, "saved:a", "four");
             assertEquals(
                     4,
-                    Backups.of(survivor).create(backup, only("saved"))
+                    Backups.of(survivor)
+                            .create(backup, only("saved"))
                             .namespaces()
                             .get(0)
                             .messages());
@@ -597,9 +599,7 @@ class BackupIT {
     }
 
     private BackupReport.Namespace create(String namespace) {
-        return Backups.of(source).create(backup, only(namespace))
-                .namespaces()
-                .get(0);
+        return Backups.of(source).create(backup, only(namespace)).namespaces().get(0);
     }
 
     private RestoreReport restore(RestoreOptions options) {

@@ -2,38 +2,34 @@ package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.systemtests.backup.Histories.texts;
-import static dev.skein.systemtests.backup.RecoveryTimesIT.recover;
-import static dev.skein.systemtests.backup.RecoveryTimesIT.without;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
+import static dev.skein.systemtests.backup.Recoveries.connect;
+import static dev.skein.systemtests.backup.Recoveries.createKey;
+import static dev.skein.systemtests.backup.Recoveries.publish;
+import static dev.skein.systemtests.backup.Recoveries.recover;
+import static dev.skein.systemtests.backup.Recoveries.without;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.backup.Backups;
 import com.google.common.io.MoreFiles;
-import dev.skein.client.Deletion;
-import dev.skein.client.SkeinClient;
-import dev.skein.client.admin.AccessKey;
-import dev.skein.client.admin.Capability;
-import dev.skein.client.admin.KeySpec;
-import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.Permission;
-import dev.skein.client.admin.Quota;
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.Backups;
 import dev.skein.backup.model.BackupException;
 import dev.skein.backup.model.BackupOptions;
 import dev.skein.backup.model.PruneReport;
 import dev.skein.backup.model.RestoreOptions;
 import dev.skein.backup.model.RestoreReport;
-import dev.skein.backup.BackupPruner;
+import dev.skein.client.Deletion;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.AccessKey;
+import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,7 +59,7 @@ class DisasterIT {
                 String revoked = createKey(client);
                 Backups.of(client).create(backup, WITH_KEYS);
                 await(client.admin().revokeKey(revoked));
-                Backups.of(client).create(backup, BackupOptions.defaults());
+                Backups.of(client).create(backup, WITH_KEYS);
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(cluster.nodes());
@@ -79,12 +75,15 @@ class DisasterIT {
                 RestoreOptions keys =
                         RestoreOptions.defaults().withNamespace("default").withKeys(true);
 
-                RestoreReport latest = Backups.of(client).restore(backup, keys.withNewName("latest"));
-                assertTrue(latest.notes().toString().contains("are left out (1)"), latest::toString);
+                Backups.of(client).restore(backup, keys.withNewName("latest"));
                 assertEquals(List.of(), await(client.admin().keys()));
 
                 Backups.of(client)
-                        .restore(backup, keys.withNewName("earlier").withUntil(beforeLoss));
+                        .restore(
+                                backup,
+                                keys.withNewName("earlier")
+                                        .withUntil(beforeLoss)
+                                        .withUndoRemovals(true));
                 assertEquals(
                         List.of(kept),
                         await(client.admin().keys()).stream().map(AccessKey::id).toList());
@@ -94,8 +93,7 @@ class DisasterIT {
                 Backups.of(client).create(backup, WITH_KEYS);
                 assertOtherCluster(this::prune);
                 deleteDefault(client);
-                Backups.of(client)
-                        .restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true));
+                Backups.of(client).restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true));
                 Backups.of(client).create(backup, WITH_KEYS);
                 prune();
                 Backups.of(client).restore(backup, keys.withNewName("pruned"));
@@ -162,7 +160,8 @@ class DisasterIT {
             cluster.crash(lost);
             recover(client, lost);
 
-            RestoreReport report = Backups.of(client).restore(backup, RestoreOptions.defaults().withNewName("copy"));
+            RestoreReport report =
+                    Backups.of(client).restore(backup, RestoreOptions.defaults().withNewName("copy"));
 
             assertEquals("kept", texts(client, "copy:a"));
             assertTrue(report.notes().toString().contains("copy has the home region eu"), report::toString);
@@ -185,12 +184,6 @@ class DisasterIT {
     private static void assertOtherCluster(Executable command) {
         BackupException refused = assertThrows(BackupException.class, command);
         assertEquals(BackupException.Problem.OTHER_CLUSTER, refused.problem(), refused::toString);
-    }
-
-    private static String createKey(SkeinClient client) {
-        List<Capability> capabilities = List.of(new Capability("*", List.of(Permission.PUBLISH)));
-        KeySpec spec = new KeySpec("test", capabilities, Quota.unlimited(), Optional.empty());
-        return await(client.admin().createKey(spec)).key().id();
     }
 
     private Path disk(RunningCluster cluster) {

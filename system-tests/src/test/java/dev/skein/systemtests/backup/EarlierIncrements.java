@@ -1,19 +1,16 @@
 package dev.skein.systemtests.backup;
 
-import dev.skein.client.admin.Namespace;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.BackupWriter;
 import dev.skein.backup.internal.format.Increment;
 import dev.skein.backup.internal.format.IncrementWriter;
 import dev.skein.backup.internal.format.LocalStorage;
+import dev.skein.client.admin.Namespace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/**
- * Adds increments that only releases before 0.3.0 create. They copy no namespace. It names no type of the protos,
- * because the client's jar relocates those.
- */
+/** Adds increments that only releases before 0.3.0 create. They copy no namespace. */
 final class EarlierIncrements {
 
     private EarlierIncrements() {}
@@ -21,7 +18,9 @@ final class EarlierIncrements {
     /** As a cluster that was built again, and has these namespaces. */
     static void addOfRebuiltCluster(Path backup, List<Namespace> namespaces) {
         add(backup, (last, next) -> {
-            var manifest = last.manifest().toBuilder().clear().setKeys(next.writeKeys(last::readKeys));
+            var manifest = last.manifest().toBuilder().clear();
+            manifest.setKeys(next.writeKeys(target -> last.readKeys(
+                    page -> target.accept(page.toBuilder().clearKeys().build()))));
             namespaces.forEach(each -> manifest.putExisting(each.spec().name(), each.epoch()));
             next.commit(manifest.setTimeMs(System.currentTimeMillis()), List.of());
         });

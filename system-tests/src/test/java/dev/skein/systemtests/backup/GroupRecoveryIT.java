@@ -7,25 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.backup.Backups;
 import com.google.common.collect.Lists;
+import dev.skein.backup.Backups;
+import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.internal.format.LocalStorage;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.groups.Group;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
 import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Webhook;
-import dev.skein.backup.internal.format.BackupDirectory;
-import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.core.RestoreLimits;
 import dev.skein.systemtests.cluster.RunningCluster;
@@ -222,9 +222,7 @@ class GroupRecoveryIT {
         deleteNamespace("jobs");
 
         String notes = Backups.of(client)
-                        .restore(
-                                backup,
-                                RestoreOptions.defaults().withNamespace("jobs").withUntil(until))
+                .restore(backup, RestoreOptions.defaults().withNamespace("jobs").withUntil(until))
                 .notes()
                 .toString();
 
@@ -279,9 +277,7 @@ class GroupRecoveryIT {
         deleteNamespace("desk");
 
         String notes = Backups.of(client)
-                        .restore(
-                                backup,
-                                RestoreOptions.defaults().withUntil(until).withUndoRemovals(true))
+                .restore(backup, RestoreOptions.defaults().withUntil(until).withUndoRemovals(true))
                 .notes()
                 .toString();
 

@@ -5,6 +5,7 @@ import static dev.skein.systemtests.backup.Histories.exact;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupVerifier;
 import dev.skein.client.CaughtUp;
 import dev.skein.client.Change;
 import dev.skein.client.FoldedQuery;
@@ -18,7 +19,6 @@ import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.Unread;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.backup.BackupVerifier;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,37 +1,28 @@
 package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
-import static dev.skein.client.RoomChange.add;
-import static dev.skein.client.RoomChange.ban;
-import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.texts;
-import static dev.skein.systemtests.backup.RecoveryTimesIT.recover;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.change;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.users;
+import static dev.skein.systemtests.backup.Recoveries.awaitControlLeader;
+import static dev.skein.systemtests.backup.Recoveries.connect;
+import static dev.skein.systemtests.backup.Recoveries.publish;
+import static dev.skein.systemtests.backup.Recoveries.recover;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupPruner;
 import dev.skein.backup.Backups;
-import dev.skein.client.Deletion;
-import dev.skein.client.RoomChange;
-import dev.skein.client.SkeinClient;
-import dev.skein.client.admin.Namespace;
-import dev.skein.client.admin.NamespaceChange;
-import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.PayloadFormat;
-import dev.skein.client.admin.Retention;
 import dev.skein.backup.model.BackupException;
 import dev.skein.backup.model.BackupOptions;
 import dev.skein.backup.model.RestoreOptions;
 import dev.skein.backup.model.RestoreReport;
-import dev.skein.backup.BackupPruner;
+import dev.skein.client.Deletion;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.Namespace;
+import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
-import dev.skein.systemtests.cluster.ClusterRecipe;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,8 +37,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A survivor has missed changes that the backup has, and the cluster is recovered from it. */
 class LostStateIT {
@@ -59,10 +48,9 @@ class LostStateIT {
     Path data;
 
     @Test
-    void aRecoveryNeitherDeletesNorRevivesNamespacesAndGroupsOfAnEarlierTime() throws IOException {
+    void eachHistoryHasItsOwnNamespacesAndGroups() throws IOException {
         AtomicLong goneEpoch = new AtomicLong();
         loseChanges(
-                aCluster(),
                 client -> {
                     goneEpoch.set(create(client, NamespaceSpec.named("gone")).epoch());
                     await(client.groups().create(GroupSpec.of("old", "default:a"), GroupStart.earliest()));
@@ -82,59 +70,25 @@ class LostStateIT {
 
     private void checkNamespaces(SkeinClient client, Instant beforeLoss) {
         deleteAll(client);
-        RestoreReport earlier = restore(client, RestoreOptions.defaults().withUntil(beforeLoss));
-        assertEquals(List.of("default", "fresh", "later"), names(earlier));
-        assertEquals("lost", texts(client, "fresh:a"));
-        assertEquals(List.of(), await(client.groups().list()));
-        assertNotes(earlier, "gone is left out, because it had been deleted", "group old is left out");
-
-        deleteAll(client);
         RestoreReport undone =
                 restore(client, RestoreOptions.defaults().withUntil(beforeLoss).withUndoRemovals(true));
         assertEquals(List.of("default", "fresh"), names(undone));
+        assertEquals("lost", texts(client, "fresh:a"));
+        assertEquals(List.of(), await(client.groups().list()));
 
         deleteAll(client);
         RestoreReport latest = restore(client, RestoreOptions.defaults());
         assertEquals(List.of("default", "gone", "later"), names(latest));
-        assertNotes(latest, "fresh is left out, because a forced recovery lost", "gone had been deleted");
+        assertEquals(
+                "default:a",
+                await(client.groups().describe("old")).group().spec().channels());
+        assertNotes(latest, "fresh is left out");
     }
 
     @Test
-    void aLostBanHoldsAlthoughItsSerialWasUsedAgainAndRemoved() throws IOException {
-        loseChanges(
-                aCluster(),
-                client -> {
-                    create(client, NamespaceSpec.named("rooms").withChanges().withParticipants());
-                    change(client, "rooms:a", RoomChange.create(), add("eve"));
-                    publish(client, "rooms:a", "kept");
-                    assertEquals("  kept", texts(client, "rooms:a"));
-                },
-                client -> {
-                    change(client, "rooms:a", ban("eve"));
-                    await(client.admin()
-                            .alterNamespace(NamespaceChange.of("rooms").withPayload(PayloadFormat.JSON)));
-                },
-                (client, beforeLoss) -> {
-                    assertEquals(4, publish(client, "rooms:a", "removed").serial());
-                    await(client.deletions().delete(Deletion.of("rooms:a", 3, 4)));
-                    Backups.of(client).create(backup, BackupOptions.defaults());
-                    RestoreOptions earlier =
-                            RestoreOptions.defaults().withNamespace("rooms").withUntil(beforeLoss);
-
-                    restore(client, earlier.withNewName("earlier"));
-                    assertEquals(List.of("ann"), users(client, "earlier:a"));
-                    assertEquals("  DELETED ", texts(client, "earlier:a"));
-                    assertNotes(restore(client, earlier.withNewName("undone").withUndoRemovals(true)), "check payload");
-                });
-    }
-
-    /** Below level 8, no recovery records what it has kept. */
-    @ParameterizedTest
-    @ValueSource(ints = {7, 8})
-    void theTimeInTheNoteRestoresWhatAllShardsLostAlsoAfterPruning(int level) throws IOException {
+    void theTimeInTheNoteRestoresWhatAllShardsLostAlsoAfterPruning() throws IOException {
         List<String> channels = IntStream.range(0, 8).mapToObj(i -> "wide:" + i).toList();
         loseChanges(
-                aCluster().withNodeSetting("featureLevelMax", level),
                 client -> await(client.admin()
                         .createNamespace(NamespaceSpec.named("wide").withShards(2))),
                 client -> channels.forEach(channel -> publish(client, channel, "lost")),
@@ -150,42 +104,19 @@ class LostStateIT {
                                     .toString());
                     assertTrue(note.find());
 
-                    RestoreReport report =
-                            restore(client, wide.withNewName("earlier").withUntil(Instant.parse(note.group(1))));
+                    RestoreReport report = restore(
+                            client,
+                            wide.withNewName("earlier")
+                                    .withUntil(Instant.parse(note.group(1)))
+                                    .withUndoRemovals(true));
 
                     assertEquals(channels.size(), report.namespaces().getFirst().messages());
-                    assertEquals(level < 8, report.notes().toString().contains("the same messages (1 in wide:0)"));
                 });
     }
 
     @Test
-    void aRecoveryThatLostNothingLeavesLaterGroupsAlone() throws IOException {
-        try (RunningCluster cluster = start(aCluster());
-                SkeinClient client = connect(cluster, cluster.nodes())) {
-            await(client.groups().create(GroupSpec.of("jobs", "default:a"), GroupStart.earliest()));
-            Backups.of(client).create(backup, BackupOptions.defaults());
-            await(client.groups().delete("jobs"));
-            await(client.groups().create(GroupSpec.of("jobs", "default:b"), GroupStart.earliest()));
-            Instant beforeLoss = SingleNodeBackups.moment();
-            cluster.crash(cluster.nodes().subList(1, 3));
-            recover(client, cluster.nodes().subList(1, 3));
-            publish(client, "b", "new");
-            Backups.of(client).create(backup, BackupOptions.defaults());
-            await(client.groups().delete("jobs"));
-
-            restore(client, RestoreOptions.defaults().withUntil(beforeLoss).withNewName("earlier"));
-
-            assertEquals(
-                    "earlier:b",
-                    await(client.groups().describe("jobs")).group().spec().channels());
-        }
-    }
-
-    /** At level 7, only the shard's epoch shows it. */
-    @ParameterizedTest
-    @ValueSource(ints = {7, 8})
-    void anOldMajorityCannotContinueTheBackup(int level) throws IOException {
-        try (RunningCluster cluster = start(aCluster().withNodeSetting("featureLevelMax", level))) {
+    void anOldMajorityCannotContinueTheBackup() throws IOException {
+        try (RunningCluster cluster = start()) {
             List<String> survivor = cluster.nodes().subList(0, 1);
             List<String> lost = cluster.nodes().subList(1, 3);
             try (SkeinClient client = connect(cluster, survivor)) {
@@ -214,12 +145,9 @@ class LostStateIT {
      * @param recovered runs after the recovery, and gets a time just before the loss
      */
     private void loseChanges(
-            ClusterRecipe recipe,
-            Consumer<SkeinClient> kept,
-            Consumer<SkeinClient> missed,
-            BiConsumer<SkeinClient, Instant> recovered)
+            Consumer<SkeinClient> kept, Consumer<SkeinClient> missed, BiConsumer<SkeinClient, Instant> recovered)
             throws IOException {
-        try (RunningCluster cluster = start(recipe)) {
+        try (RunningCluster cluster = start()) {
             List<String> survivor = cluster.nodes().subList(0, 1);
             List<String> lost = cluster.nodes().subList(1, 3);
             try (SkeinClient client = connect(cluster, survivor)) {
@@ -242,13 +170,8 @@ class LostStateIT {
         }
     }
 
-    private RunningCluster start(ClusterRecipe recipe) throws IOException {
-        return recipe.withRegions("eu").withZones(3).withShards(1).start(data);
-    }
-
-    private static void awaitControlLeader(SkeinClient client) {
-        eventually(() -> await(
-                client.admin().alterNamespace(NamespaceChange.of("default").withRetention(Retention.unlimited()))));
+    private RunningCluster start() throws IOException {
+        return aCluster().withRegions("eu").withZones(3).withShards(1).start(data);
     }
 
     private static Namespace create(SkeinClient client, NamespaceSpec spec) {

@@ -3,14 +3,20 @@ package dev.skein.systemtests.backup;
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.texts;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
+import static dev.skein.systemtests.backup.Recoveries.connect;
+import static dev.skein.systemtests.backup.Recoveries.publish;
+import static dev.skein.systemtests.backup.Recoveries.recover;
+import static dev.skein.systemtests.backup.Recoveries.specOf;
+import static dev.skein.systemtests.backup.Recoveries.without;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupPruner;
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
@@ -21,17 +27,12 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.BackupPruner;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.recovery.RecoveryReport;
-import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -83,6 +84,7 @@ class RecoveryTimesIT {
 
                 assertTrue(report.shards().stream()
                         .noneMatch(shard -> shard.namespace().equals("rooms")));
+                assertThrows(SkeinException.class, () -> restore(client, "refused", until(beforeLoss)));
                 assertRestricted(client, beforeLoss);
                 assertEquals(
                         OPEN, restore(client, "later", until(afterRecovery)).edge());
@@ -108,8 +110,8 @@ class RecoveryTimesIT {
                     .followRoutes(false)
                     .build()) {
                 publish(client, "rooms:a", "lost");
-                Backups.of(client).create(backup, BackupOptions.defaults());
                 restrict(client);
+                Backups.of(client).create(backup, BackupOptions.defaults());
                 Backups.of(client).create(backup, BackupOptions.defaults().withProgress(_ -> {
                     if (beforeLoss.compareAndSet(null, SingleNodeBackups.moment())) {
                         cluster.crash(lost);
@@ -131,18 +133,18 @@ class RecoveryTimesIT {
         Backups.of(client).create(backup, BackupOptions.defaults());
 
         assertRestricted(client, beforeLoss);
-        restore(client, "undone", until(beforeLoss).withUndoRemovals(true));
         assertEquals(OPEN, restore(client, "later", until(afterRecovery)).edge());
         assertEquals("private lost", texts(client, "earlier:a"));
-        assertEquals("private lost", texts(client, "undone:a"));
         assertEquals("private", texts(client, "later:a"));
 
         BackupPruner.prune(backup, beforeLoss, _ -> {});
-        restore(client, "pruned", until(beforeLoss));
+        restore(client, "pruned", until(beforeLoss).withUndoRemovals(true));
         assertEquals("private lost", texts(client, "pruned:a"));
 
         BackupPruner.prune(backup, afterRecovery, _ -> {});
-        SkeinException pruned = assertThrows(SkeinException.class, () -> restore(client, "gone", until(beforeLoss)));
+        SkeinException pruned = assertThrows(
+                SkeinException.class,
+                () -> restore(client, "gone", until(beforeLoss).withUndoRemovals(true)));
         assertTrue(pruned.toString().contains("because the backup was pruned"), pruned::toString);
     }
 
@@ -171,7 +173,7 @@ class RecoveryTimesIT {
     }
 
     private void assertRestricted(SkeinClient client, Instant beforeLoss) {
-        NamespaceSpec spec = restore(client, "earlier", until(beforeLoss));
+        NamespaceSpec spec = restore(client, "earlier", until(beforeLoss).withUndoRemovals(true));
 
         assertEquals(CLOSED, spec.edge());
         assertEquals(Retention.unlimited(), spec.retention());
@@ -189,30 +191,10 @@ class RecoveryTimesIT {
         return specOf(client, name);
     }
 
-    static NamespaceSpec specOf(SkeinClient client, String name) {
-        return await(client.admin().namespaces()).stream()
-                .map(Namespace::spec)
-                .filter(spec -> spec.name().equals(name))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    static RecoveryReport recover(SkeinClient client, List<String> lost) {
-        AtomicReference<RecoveryReport> report = new AtomicReference<>();
-        RecoveryRequest request = RecoveryRequest.ofNodes(lost.toArray(String[]::new));
-        eventually(
-                Duration.ofMinutes(2), () -> report.set(await(client.recovery().recover(request))));
-        return report.get();
-    }
-
-    static List<String> voters(ClusterStatus.Shard group) {
+    private static List<String> voters(ClusterStatus.Shard group) {
         return group.replicas().stream()
                 .filter(ClusterStatus.Replica::voter)
                 .map(ClusterStatus.Replica::node)
                 .toList();
-    }
-
-    static List<String> without(List<String> nodes, List<String> others) {
-        return nodes.stream().filter(node -> !others.contains(node)).toList();
     }
 }

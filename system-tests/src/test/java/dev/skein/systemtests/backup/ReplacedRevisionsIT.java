@@ -4,13 +4,13 @@ import static dev.skein.client.BlockingClient.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.backup.model.RestoreReport;
 import dev.skein.core.Limits;
 import java.time.Instant;
 import java.util.List;

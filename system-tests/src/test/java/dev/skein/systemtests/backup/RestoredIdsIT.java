@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupPruner;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
-import dev.skein.backup.BackupPruner;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,20 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.backup.Backups;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.RestoreReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** A restore that is interrupted, and run again later. */
@@ -103,6 +100,7 @@ class ResumedRestoreIT extends SingleNodeBackups {
         });
         assertEquals(
                 "interrupted",
-                assertThrows(IllegalStateException.class, () -> restore(failing)).getMessage());
+                assertThrows(IllegalStateException.class, () -> restore(failing))
+                        .getMessage());
     }
 }

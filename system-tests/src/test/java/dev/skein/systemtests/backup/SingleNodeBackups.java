@@ -6,6 +6,10 @@ import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Change;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.FoldedQuery;
@@ -16,10 +20,6 @@ import dev.skein.client.Receipt;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.BackupReport;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.RestoreReport;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,7 +103,8 @@ abstract class SingleNodeBackups {
     }
 
     BackupReport.Namespace create(String namespace) {
-        return Backups.of(client).create(backup, BackupOptions.defaults().withNamespace(namespace))
+        return Backups.of(client)
+                .create(backup, BackupOptions.defaults().withNamespace(namespace))
                 .namespaces()
                 .get(0);
     }

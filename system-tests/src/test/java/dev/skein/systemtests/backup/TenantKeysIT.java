@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Credential;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
@@ -18,8 +20,6 @@ import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
 import dev.skein.core.FeatureLevel;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.testing.TestNodes;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.FoldedMessage;
@@ -20,8 +22,6 @@ import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.Retention;
-import dev.skein.backup.model.RestoreReport;
-import dev.skein.backup.BackupPruner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -276,7 +276,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
-    void aNamespaceThatWasCreatedAgainBeforeTheRestoredTimeIsTheOneThatIsRestored() {
+    void aNamespaceThatIsCreatedAgainBeginsANewHistory() {
         createNamespace(NamespaceSpec.named("again").withShards(1));
         long epoch = publish("again:a", "old").epoch();
         create("again");
@@ -288,13 +288,16 @@ class UndoRemovalsIT extends SingleNodeBackups {
         publish("again:a", "later");
         create("again");
 
-        RestoreReport report = undo("again", until);
-        restore(RESTORE.withNewName("again-old").withUntil(earlier).withUndoRemovals(true));
+        restore(RESTORE.withNewName("again-new").withUntil(until));
+        RestoreReport undone = undo("again", until);
+        SkeinException refused = assertThrows(
+                SkeinException.class,
+                () -> restore(RESTORE.withNewName("again-old").withUntil(earlier)));
 
-        assertEquals("new", texts(client, "again-copy:a"));
-        assertEquals(1, report.notes().size(), report::toString);
-        assertTrue(hasNote(report, "first one are not undone; the earlier namespace can be restored until"));
-        assertEquals("old", texts(client, "again-old:a"));
+        assertEquals("new", texts(client, "again-new:a"));
+        assertEquals("old", texts(client, "again-copy:a"));
+        assertTrue(hasNote(undone, "had a later history at the restored time"), undone::toString);
+        assertTrue(refused.getMessage().contains("the newest history of again begins"), refused::toString);
     }
 
     @Test

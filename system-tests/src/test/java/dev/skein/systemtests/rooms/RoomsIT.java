@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Change;
 import dev.skein.client.ListedRoom;
@@ -31,8 +33,6 @@ import dev.skein.client.Rooms;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.File;
 import java.io.IOException;

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.backup.Backups;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.ClientTls;
 import dev.skein.client.ConnectionEvent;
@@ -29,8 +31,6 @@ import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.BackupReport;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
@@ -184,8 +184,7 @@ class GatewayNodesIT {
             root.publish("large", OutgoingMessage.of(new byte[60_000])).join();
         }
 
-        BackupReport report = Backups.of(root)
-                .create(directory.resolve("backup"), BackupOptions.defaults());
+        BackupReport report = Backups.of(root).create(directory.resolve("backup"), BackupOptions.defaults());
 
         assertTrue(report.namespaces().get(0).messageBytes() >= 20 * 60_000, report::toString);
     }

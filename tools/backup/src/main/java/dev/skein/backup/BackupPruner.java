@@ -1,12 +1,12 @@
 package dev.skein.backup;
 
-import dev.skein.backup.model.BackupException;
-import dev.skein.backup.model.BackupProgress;
-import dev.skein.backup.store.ObjectStore;
-import dev.skein.backup.model.PruneReport;
 import dev.skein.backup.internal.PruneRun;
 import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.backup.internal.format.ObjectStorage;
+import dev.skein.backup.model.BackupException;
+import dev.skein.backup.model.BackupProgress;
+import dev.skein.backup.model.PruneReport;
+import dev.skein.backup.store.ObjectStore;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Consumer;

@@ -1,14 +1,14 @@
 package dev.skein.backup;
 
-import dev.skein.backup.model.BackupContents;
-import dev.skein.backup.model.BackupException;
-import dev.skein.backup.model.BackupProgress;
-import dev.skein.backup.store.ObjectStore;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.backup.internal.format.ObjectStorage;
 import dev.skein.backup.internal.format.Storage;
 import dev.skein.backup.internal.format.Verification;
+import dev.skein.backup.model.BackupContents;
+import dev.skein.backup.model.BackupException;
+import dev.skein.backup.model.BackupProgress;
+import dev.skein.backup.store.ObjectStore;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 

@@ -1,17 +1,17 @@
 package dev.skein.backup;
 
-import dev.skein.backup.store.ObjectStore;
-import dev.skein.backup.model.RestoreReport;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.BackupReport;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.BackupException;
-import dev.skein.client.SkeinClient;
 import dev.skein.backup.internal.BackupRun;
 import dev.skein.backup.internal.RestoreRun;
 import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.backup.internal.format.ObjectStorage;
 import dev.skein.backup.internal.format.Storage;
+import dev.skein.backup.model.BackupException;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
+import dev.skein.backup.store.ObjectStore;
+import dev.skein.client.SkeinClient;
 import dev.skein.core.Checks;
 import java.nio.file.Path;
 

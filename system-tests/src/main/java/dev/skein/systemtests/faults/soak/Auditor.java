@@ -1,13 +1,13 @@
 package dev.skein.systemtests.faults.soak;
 
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.BackupVerifier;
 import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.BackupPruner;
-import dev.skein.backup.BackupVerifier;
 import dev.skein.systemtests.faults.soak.Findings.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,8 +34,7 @@ record Auditor(SoakCluster cluster, Ledger ledger, Path backup) {
     }
 
     void backUp() {
-        Backups.of(cluster.operator)
-                .create(backup, BackupOptions.defaults().withKeys(true));
+        Backups.of(cluster.operator).create(backup, BackupOptions.defaults().withKeys(true));
         BackupPruner.prune(backup, Instant.now().minus(BACKUP_KEPT), progress -> {});
         BackupVerifier.verify(backup);
     }

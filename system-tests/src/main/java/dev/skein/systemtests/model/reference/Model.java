@@ -246,6 +246,8 @@ public final class Model {
     public void recoverFrom(Model survivor) {
         namespaces.replaceAll(
                 (name, present) -> present.homeOnly ? survivor.namespace(name).copy() : present);
+        // The control group is recovered too, so every namespace begins a new history in the backup.
+        namespaces.values().forEach(namespace -> namespace.identity = new Object());
         enforce();
     }
 

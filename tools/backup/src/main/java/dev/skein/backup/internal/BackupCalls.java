@@ -2,13 +2,11 @@ package dev.skein.backup.internal;
 
 import static dev.skein.backup.internal.format.FileThreads.await;
 
-import java.io.ByteArrayInputStream;
 import com.google.protobuf.MessageLite;
-import io.grpc.MethodDescriptor;
-import dev.skein.client.internal.EncodedCalls;
-import dev.skein.client.SkeinClient;
 import dev.skein.client.Reason;
+import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
+import dev.skein.client.internal.EncodedCalls;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BeginBackupRequest;
@@ -26,6 +24,8 @@ import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.RecordBackupRequest;
+import io.grpc.MethodDescriptor;
+import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -109,8 +109,7 @@ final class BackupCalls {
                 .setRestoreId(restoreId)
                 .addAllGroups(groups)
                 .build();
-        return await(
-                send(BackupGrpc.getFinishRestoreMethod(), request, transferTimeout));
+        return await(send(BackupGrpc.getFinishRestoreMethod(), request, transferTimeout));
     }
 
     ImportKeysResponse importKeys(Keys keys) {

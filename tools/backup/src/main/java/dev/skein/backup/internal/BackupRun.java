@@ -1,11 +1,5 @@
 package dev.skein.backup.internal;
 
-import dev.skein.client.SkeinClient;
-import dev.skein.client.Reason;
-import dev.skein.client.RetryAdvice;
-import dev.skein.client.SkeinException;
-import dev.skein.backup.model.BackupOptions;
-import dev.skein.backup.model.BackupReport;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.BackupFile;
 import dev.skein.backup.internal.format.BackupWriter;
@@ -13,6 +7,12 @@ import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.backup.internal.format.IncrementWriter;
 import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.backup.internal.format.Storage;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
@@ -70,7 +70,7 @@ public final class BackupRun {
                     namespaces.stream().filter(each -> !each.hasBackupMs()).toList(),
                     0);
         }
-        Stream<Keys> keys = new CredentialCopy(calls, options.keys()).export();
+        Stream<Keys> keys = new CredentialCopy(calls).export(options.keys());
         try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
             if (writer.backup().catalog().getIncrements() > 0) {
                 BackupDirectory backup = writer.backup();

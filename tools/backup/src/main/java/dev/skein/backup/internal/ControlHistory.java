@@ -1,9 +1,9 @@
 package dev.skein.backup.internal;
 
+import dev.skein.backup.model.BackupException;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
-import dev.skein.backup.model.BackupException;
 import dev.skein.core.Checks;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
 import dev.skein.proto.backup.v1.ControlPosition;
@@ -87,7 +87,7 @@ final class ControlHistory {
 
     /** Whether the cluster may have lost state between two increments, by a recovery or by being built again. */
     static boolean isBrokenBetween(Manifest earlier, Manifest later) {
-        return losses(earlier, later).findAny().isPresent() || isRebuiltBetween(earlier, later);
+        return recoveries(earlier, later).findAny().isPresent() || isRebuiltBetween(earlier, later);
     }
 
     /** An old majority that reaches no survivor continues the history that a recovery has ended. */
@@ -99,22 +99,9 @@ final class ControlHistory {
     }
 
     /** The recorded forced recoveries between two increments, oldest first. */
-    private static Stream<ControlRecovery> recoveries(Manifest earlier, Manifest later) {
+    static Stream<ControlRecovery> recoveries(Manifest earlier, Manifest later) {
         List<ControlRecovery> known = earlier.getControl().getRecoveriesList();
         return later.getControl().getRecoveriesList().stream()
                 .filter(each -> earlier.hasControl() ? !known.contains(each) : each.getTimeMs() > earlier.getTimeMs());
-    }
-
-    /**
-     * Those that may have lost part of the earlier increment's state. The index alone does not rule that out, because
-     * the survivor may have been a deposed leader with entries of its own. It must also have a command that follows the
-     * increment, such as the one that records it.
-     */
-    static Stream<ControlRecovery> losses(Manifest earlier, Manifest later) {
-        return recoveries(earlier, later)
-                .filter(each -> each.getKeptVersion() < earlier.getControl().getVersion()
-                        || (!earlier.getWithoutQuorum()
-                                && each.getKeptUntilMs() != 0
-                                && each.getKeptUntilMs() < earlier.getTimeMs()));
     }
 }

@@ -1,10 +1,10 @@
 package dev.skein.backup.internal;
 
+import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.internal.format.Increment;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
-import dev.skein.backup.internal.format.BackupDirectory;
-import dev.skein.backup.internal.format.Increment;
 import dev.skein.proto.backup.v1.ExportKeysResponse;
 import dev.skein.proto.backup.v1.HashedKey;
 import dev.skein.proto.backup.v1.ImportKeysResponse;
@@ -30,15 +30,13 @@ final class CredentialCopy {
     private static final int REVOCATIONS_PER_CALL = 4_096;
 
     private final BackupCalls calls;
-    private final boolean withKeys;
 
-    CredentialCopy(BackupCalls calls, boolean withKeys) {
+    CredentialCopy(BackupCalls calls) {
         this.calls = calls;
-        this.withKeys = withKeys;
     }
 
     /** Fetches the first page now, and the others as they are read. A node before 0.3.0 always sends the keys. */
-    Stream<Keys> export() {
+    Stream<Keys> export(boolean withKeys) {
         return Stream.iterate(
                         Optional.of(calls.exportKeys(0, withKeys)),
                         Optional::isPresent,
@@ -49,22 +47,51 @@ final class CredentialCopy {
                 .map(keys -> withKeys ? keys : keys.toBuilder().clearKeys().build());
     }
 
-    /** Checks the file before the cluster is changed. The keys of an earlier increment may have been revoked since. */
-    void check(BackupDirectory backup, Increment listing) {
-        Increment last = backup.lastIncrement();
-        if (withKeys && !last.manifest().hasKeys()) {
-            String text = "the last increment of " + backup.root() + " was created without API keys";
-            throw new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of());
-        }
-        listing.readKeys(page -> {});
+    /** Reads the API keys to restore. The cluster refuses those that the newest list of revocations names. */
+    static List<HashedKey> readKeys(RestorePoint point, Consumer<String> note) {
+        List<HashedKey> keys = new ArrayList<>();
+        withKeys(point, note).readKeys(page -> keys.addAll(page.getKeysList()));
+        return keys;
     }
 
     /**
-     * Returns how many keys the cluster did not have.
-     *
-     * @param last the backup's last increment with revocations
+     * The increment whose API keys are restored: the last one of the restored history. Keys belong to the control
+     * group, so its history ends theirs too.
      */
-    int restore(BackupDirectory backup, Increment last, long untilMillis, Consumer<String> note) {
+    private static Increment withKeys(RestorePoint point, Consumer<String> note) {
+        List<Increment> increments = new ArrayList<>();
+        point.backup().forEachIncrement(increments::addFirst);
+        long removalsUntil = RestorePlan.removalsUntilMillis(point.options());
+        int historyEnd = point.plans().stream()
+                .mapToInt(plan -> plan.historyEnd().orElse(Integer.MAX_VALUE))
+                .max()
+                .orElse(Integer.MAX_VALUE);
+        Increment chosen = increments.getFirst();
+        for (Increment next : increments.subList(1, increments.size())) {
+            Manifest manifest = next.manifest();
+            if (manifest.getIncrement() > historyEnd
+                    || (manifest.getTimeMs() > removalsUntil
+                            && ControlHistory.isBrokenBetween(chosen.manifest(), manifest))) {
+                break;
+            }
+            chosen = next;
+        }
+        if (!chosen.equals(increments.getLast())
+                && !chosen.manifest().getControl().getRecordsRecoveries()) {
+            note.accept("API keys are those of the last increment: the earlier history is from a release that did not"
+                    + " record every revoked key");
+            chosen = increments.getLast();
+        }
+        if (!chosen.manifest().hasKeys()) {
+            String text = "increment " + chosen.manifest().getIncrement() + " of "
+                    + point.backup().root() + ", the last of the restored history, was created without API keys";
+            throw new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of());
+        }
+        return chosen;
+    }
+
+    /** @param last the backup's last increment with revocations */
+    void restoreRevocations(BackupDirectory backup, Increment last, Consumer<String> note) {
         if (!last.hasRevocations()) {
             note.accept("token revocations are not restored: the last increment was created by an earlier release");
         } else if (last.revocationsIncrement() < backup.catalog().getIncrements()) {
@@ -72,9 +99,7 @@ final class CredentialCopy {
                     + last.revocationsIncrement()
                     + ": the later ones were created by an earlier release");
         }
-        List<HashedKey> keys = new ArrayList<>(withKeys ? LostKeys.of(backup, untilMillis, note) : List.of());
         last.readKeys(page -> {
-            keys.addAll(withKeys ? page.getKeysList() : List.of());
             int size = page.getRevocationsCount() > REVOCATIONS_PER_CALL ? REVOCATIONS_PER_CALL : RECORDS_PER_CALL;
             portions(page.getRevocationsList(), size)
                     .forEach(some -> calls.importKeys(
@@ -83,6 +108,10 @@ final class CredentialCopy {
                     .forEach(some -> calls.importKeys(
                             Keys.newBuilder().addAllErasedUsers(some).build()));
         });
+    }
+
+    /** Call it after the revocations are restored. Returns how many keys the cluster did not have. */
+    int restoreKeys(List<HashedKey> keys, Consumer<String> note) {
         int added = 0;
         for (List<HashedKey> some : portions(keys, RECORDS_PER_CALL)) {
             ImportKeysResponse response =

@@ -1,7 +1,5 @@
 package dev.skein.backup.internal;
 
-import com.google.common.collect.Range;
-import com.google.common.collect.Sets;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.proto.client.v1.GapCause;
@@ -39,32 +37,24 @@ final class EarlierValues {
 
     /**
      * @param settled the table of the plan's settled file, if it has one
-     * @param removals the tables of the plan's removal sources
+     * @param removals the table of the plan's removals
      */
     EarlierValues(
             RestorePlan.Shard plan,
-            Supplier<List<RemovalTable>> settled,
-            List<RemovalTable> removals,
+            Supplier<RemovalTable> settled,
+            RemovalTable removals,
             long untilMillis,
             Shortfall withheld) {
-        if (plan.hasLaterRemovals() && removals.stream().anyMatch(RemovalTable::hasSuperseded)) {
+        if (plan.hasLaterRemovals() && removals.hasSuperseded()) {
             find(plan, settled.get(), removals, untilMillis).forEach((key, serial) -> keep(key.channel, serial));
-            plan.removalSources().forEach(source -> withholdDeleted(source, plan.settled(), withheld));
-            plan.recoveries()
-                    .forEach(change -> change.forEachSupersededBeforeDeletion(
-                            (channel, range) -> withhold(channel, range, withheld)));
+            withholdDeleted(plan.removals().orElseThrow(), plan.settled(), withheld);
         }
     }
 
     /** For a namespace that compacts its rooms. It reads all files once more. */
-    void addMarkers(RestorePlan.Shard plan, List<RemovalTable> removals, long untilMillis) {
+    void addMarkers(RestorePlan.Shard plan, RemovalTable removals, long untilMillis) {
         EarlierMarkers markers = new EarlierMarkers(removals, untilMillis, this::keep);
-        plan.kept().ifPresent(kept -> kept.forEachRun(markers::add));
         ShardFile.forEachRun(plan.files(), markers::add);
-        for (EpochChange change : plan.recoveries()) {
-            RemovalTable own = RemovalTable.of(change.after()::forEachChannel);
-            ShardFile.forEachRun(change.later(), run -> markers.addOfLaterHistory(run, own));
-        }
     }
 
     private void keep(String channel, long serial) {
@@ -120,30 +110,28 @@ final class EarlierValues {
     }
 
     private static Map<Key, Long> find(
-            RestorePlan.Shard plan, List<RemovalTable> settled, List<RemovalTable> removals, long untilMillis) {
+            RestorePlan.Shard plan, RemovalTable settled, RemovalTable removals, long untilMillis) {
         Map<Key, Long> values = new HashMap<>();
         int settledFiles = plan.settledFiles();
-        BiConsumer<List<ShardFile>, List<RemovalTable>> read = (files, before) -> ShardFile.forEachRun(files, run -> {
+        BiConsumer<List<ShardFile>, RemovalTable> read = (files, before) -> ShardFile.forEachRun(files, run -> {
             if (run.getTimeMs() <= untilMillis) {
                 update(values, run, before, removals);
             }
         });
-        plan.kept().ifPresent(kept -> kept.forEachRun(run -> update(values, run, List.of(), removals)));
         read.accept(plan.files().subList(0, settledFiles), settled);
-        read.accept(plan.files().stream().skip(settledFiles).limit(1).toList(), List.of());
+        read.accept(plan.files().stream().skip(settledFiles).limit(1).toList(), RemovalTable.NONE);
         return values;
     }
 
-    private static void update(
-            Map<Key, Long> values, MessageRun run, List<RemovalTable> before, List<RemovalTable> after)
+    private static void update(Map<Key, Long> values, MessageRun run, RemovalTable before, RemovalTable after)
             throws InvalidProtocolBufferException {
         byte[] channel = run.getChannelBytes().toByteArray();
         for (int i = 0; i < run.getBodiesCount(); i++) {
             long serial = run.getFirstSerial() + i;
             Key key = new Key(
                     run.getChannel(), MessageBody.parseFrom(run.getBodies(i)).getKey());
-            if (RemovalTable.lastCause(after, channel, serial) == GapCause.GAP_CAUSE_SUPERSEDED
-                    && RemovalTable.lastCause(before, channel, serial) == null) {
+            if (after.cause(channel, serial) == GapCause.GAP_CAUSE_SUPERSEDED
+                    && before.cause(channel, serial) == null) {
                 values.put(key, serial);
             } else {
                 values.remove(key);
@@ -151,26 +139,20 @@ final class EarlierValues {
         }
     }
 
-    private void withholdDeleted(RemovalTable.Source removals, Optional<ShardFile> settled, Shortfall withheld) {
+    private void withholdDeleted(ShardFile removals, Optional<ShardFile> settled, Shortfall withheld) {
         try (ChannelCursor before = new ChannelCursor(settled)) {
-            removals.forEach(channel -> {
+            removals.forEachChannel(channel -> {
                 NavigableSet<Long> kept = of(channel.getChannel());
                 for (HistoryGap gap : channel.getGapsList()) {
                     if (!kept.isEmpty()
                             && gap.getCause() == GapCause.GAP_CAUSE_DELETED
                             && gap.getLastSerial() > before.lastSerial(channel.getChannelBytes())) {
-                        withhold(channel.getChannel(), Range.closed(0L, gap.getLastSerial() - 1), withheld);
+                        Set<Long> earlier = kept.headSet(gap.getLastSerial(), false);
+                        withheld.add(channel.getChannel(), earlier.size());
+                        earlier.clear();
                     }
                 }
             });
-        }
-    }
-
-    private void withhold(String channel, Range<Long> range, Shortfall withheld) {
-        if (serials.containsKey(channel)) {
-            Set<Long> earlier = Sets.subSet(of(channel), range);
-            withheld.add(channel, earlier.size());
-            earlier.clear();
         }
     }
 }

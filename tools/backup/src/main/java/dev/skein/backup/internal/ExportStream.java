@@ -1,9 +1,9 @@
 package dev.skein.backup.internal;
 
+import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.EncodedStream;
-import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.core.text.Durations;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.replication.v1.ExportChunk;

@@ -2,10 +2,10 @@ package dev.skein.backup.internal;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import dev.skein.backup.model.BackupException;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.Increment;
 import dev.skein.backup.internal.format.ShardFile;
+import dev.skein.backup.model.BackupException;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.text.Printable;

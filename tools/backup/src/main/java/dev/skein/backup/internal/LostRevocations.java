@@ -1,8 +1,8 @@
 package dev.skein.backup.internal;
 
 import com.google.common.hash.Hashing;
-import dev.skein.backup.model.BackupException;
 import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.model.BackupException;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.backup.v1.Keys;
 import java.util.Arrays;

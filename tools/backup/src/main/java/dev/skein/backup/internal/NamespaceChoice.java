@@ -1,120 +1,147 @@
 package dev.skein.backup.internal;
 
 import dev.skein.backup.model.RestoreOptions;
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
+import dev.skein.core.Checks;
+import dev.skein.proto.backup.v1.Manifest;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Which of the namespaces that have had one name is restored.
- *
- * @param history the increments of the name that count, newest first
- * @param version the one that supplies the settings and consumer groups
- * @param lost the namespaces of this name that a forced recovery lost
- * @param inNextIncrement whether an increment after the restored time shows that the name existed then
+ * Which history of a name is restored: the newest, or with removals undone, that of the last increment before the
+ * restored time.
  */
-record NamespaceChoice(
-        List<NamespaceVersion> history, NamespaceVersion version, List<LostNamespace> lost, boolean inNextIncrement) {
+final class NamespaceChoice {
 
-    /** @param whole every increment of the name, newest first */
-    static NamespaceChoice of(List<NamespaceVersion> whole, RestoreOptions options) {
-        long until = RestorePlan.untilMillis(options);
+    private final RestoreOptions options;
+    private final long until;
+    private final String name;
+
+    /** Of the backup's last increment, and of the last one whose removals apply. */
+    private final Manifest newest;
+
+    private final Manifest then;
+
+    private final List<NamespaceHistory> histories;
+    private final int chosen;
+
+    /** @param manifests of all increments; they and the versions are oldest first */
+    NamespaceChoice(List<Manifest> manifests, List<NamespaceVersion> versions, RestoreOptions options) {
         long removalsUntil = RestorePlan.removalsUntilMillis(options);
-        List<LostNamespace> lost = LostNamespace.in(whole);
-        List<NamespaceVersion> history = lost.stream()
-                .filter(each -> options.undoRemovals() && each.existedAt(until))
-                .map(LostNamespace::before)
+        this.options = options;
+        this.until = RestorePlan.untilMillis(options);
+        this.name = versions.getFirst().record().getSpec().getName();
+        this.newest = manifests.getLast();
+        this.then = manifests.reversed().stream()
+                .filter(manifest -> manifest.getTimeMs() <= removalsUntil)
                 .findFirst()
-                .orElse(whole);
-        NamespaceVersion before = lastUpTo(history, removalsUntil);
-        // The namespace of that time may be newer than the last increment before it, or be back after a recovery.
-        Optional<NamespaceVersion> newer = firstAfter(history, removalsUntil)
-                .filter(next -> next.isCreatedBy(until))
-                .or(() -> lost.stream()
-                        .map(LostNamespace::returned)
-                        .filter(each -> before.timeMillis() > removalsUntil && each.isCreatedBy(until))
-                        .filter(history::contains)
-                        .findFirst());
-        NamespaceVersion version =
-                newer.filter(next -> !next.isOfSameNamespace(before)).orElse(before);
-        return new NamespaceChoice(history, version, lost, newer.isPresent());
+                .orElse(manifests.getFirst());
+        this.histories = NamespaceHistory.of(versions);
+        int last = histories.size() - 1;
+        while (last > 0 && histories.get(last).copiedFromMillis() > removalsUntil) {
+            last--;
+        }
+        // If the name was free in that increment, the namespace that was created next has no rival.
+        boolean free = !histories.get(last).versions().getLast().existsIn(then);
+        this.chosen = free && last + 1 < histories.size() && isCreatedSince(histories.get(last + 1)) ? last + 1 : last;
     }
 
-    /** Tells what the choice leaves out. */
-    void explain(RestoreOptions options, Consumer<String> note) {
-        lost.forEach(each -> note.accept(each.note(version, options)));
-        List<NamespaceVersion> others = new ArrayList<>(history);
-        lost.forEach(each -> others.removeAll(
-                each.versions().filter(one -> !one.isOfSameNamespace(version)).toList()));
-        noteOthers(others, options, note);
-        noteLater(options, note);
+    NamespaceHistory history() {
+        return histories.get(chosen);
     }
 
-    /** Tells of other namespaces of this name around the restored time. */
-    private void noteOthers(List<NamespaceVersion> others, RestoreOptions options, Consumer<String> note) {
-        String name = version.record().getSpec().getName();
-        long until = RestorePlan.untilMillis(options);
-        NamespaceVersion before = lastUpTo(others, until);
-        if (!before.isOfSameNamespace(version) && !version.isCreatedBy(until)) {
-            note.accept(name
-                    + " was deleted or lost, and created again; the earlier namespace is restored only if removals are"
-                    + " undone");
-        } else if (!before.isOfSameNamespace(version) && options.undoRemovals()) {
-            note.accept(name + " was created again, and has no increment before the restored time, so removals before"
-                    + " its first one are not undone; the earlier namespace can be restored until "
-                    + Instant.ofEpochMilli(version.record().getCreatedMs() - 1));
-        } else if (version.record().getCreatedMs() > until) {
-            note.accept(name + " was created, or last restored, after the restored time: at "
-                    + Instant.ofEpochMilli(version.record().getCreatedMs()));
-        } else if (options.until().isEmpty()) {
-            others.stream()
-                    .filter(each -> !each.isOfSameNamespace(version))
-                    .findFirst()
-                    .ifPresent(earlier -> note.accept(name + " was created again; to get the earlier namespace, undo"
-                            + " removals and restore until " + Instant.ofEpochMilli(earlier.endMillis())));
+    boolean isNewest() {
+        return chosen == histories.size() - 1;
+    }
+
+    /** The one that supplies the consumer groups. */
+    NamespaceVersion version() {
+        return history().versionAt(RestorePlan.removalsUntilMillis(options));
+    }
+
+    /** Whether a restore includes the namespace without being asked for it by name. */
+    boolean exists() {
+        return version().existsIn(then) || isCreatedSince(history());
+    }
+
+    /** Refuses a time before the newest history, unless removals are undone. */
+    void checkTime() {
+        if (!options.undoRemovals() && until < history().beginMillis()) {
+            String begin = Instant.ofEpochMilli(history().beginMillis()) + " or later, when the newest history of "
+                    + name + " begins";
+            String text = Checks.text("until", Instant.ofEpochMilli(until), begin)
+                    + "; add --undo-removals to restore an earlier history, without the deletions and bans since";
+            throw new SkeinException(Reason.INVALID_ARGUMENT, text, RetryAdvice.NEVER, Map.of());
         }
     }
 
-    /** Tells what later increments of this version's namespace hold that it lacks. */
-    private void noteLater(RestoreOptions options, Consumer<String> note) {
-        String name = version.record().getSpec().getName();
-        long until = RestorePlan.untilMillis(options);
-        history.stream()
-                .filter(later -> later.timeMillis() > version.timeMillis() && later.isOfSameNamespace(version))
-                .flatMap(later -> later.groupNames().stream())
-                .filter(group -> !version.groupNames().contains(group))
-                .distinct()
-                .forEach(group -> note.accept("consumer group " + group
-                        + " is left out, because the last increment before the restored time lacks it"));
+    /** Tells what the choice leaves out. */
+    void explain(Consumer<String> note) {
+        NamespaceVersion version = version();
+        if (!isNewest()) {
+            note.accept(name + " is restored from an earlier history, which ends at " + endOf(chosen)
+                    + "; repeat the deletions, bans and changes of settings since then");
+            if (histories.get(chosen + 1).beginMillis() <= until) {
+                note.accept(name + " had a later history at the restored time, but no increment of it yet");
+            }
+        } else if (!version.existsIn(newest)) {
+            note.accept(name + " was deleted or lost after its last increment");
+        }
+        if (chosen > 0 && !options.undoRemovals()) {
+            note.accept(name + " was created again or had a forced recovery; to get its earlier history, undo removals"
+                    + " and restore until " + endOf(chosen - 1));
+        }
+        if (version.record().getCreatedMs() > until) {
+            note.accept(name + " was created, or last restored, after the restored time: at "
+                    + Instant.ofEpochMilli(version.record().getCreatedMs()));
+        }
         if (options.undoRemovals() && version.timeMillis() <= until && until < version.endMillis()) {
             note.accept(name + " was being copied at the restored time, so removals since the increment before are"
                     + " undone too; to keep them, restore until " + Instant.ofEpochMilli(version.endMillis()));
         }
-        firstAfter(history, version.timeMillis()).ifPresent(next -> {
-            if (next.isOfSameNamespace(version)) {
-                RestoredGroups.changes(
-                                version.record().getGroupsList(), next.record().getGroupsList())
-                        .forEach(note);
-            }
-            if (!next.isOfSameNamespace(version) && next.record().getCreatedMs() == 0) {
-                note.accept(name + " was created again, perhaps before the restored time; the earlier one is restored");
-            }
-        });
+        explainGroups(version, note);
     }
 
-    private static Optional<NamespaceVersion> firstAfter(List<NamespaceVersion> newestFirst, long timeMillis) {
-        return newestFirst.stream()
-                .filter(each -> each.timeMillis() > timeMillis)
-                .reduce((newer, older) -> older);
+    private void explainGroups(NamespaceVersion version, Consumer<String> note) {
+        List<NamespaceVersion> later = history().versions().stream()
+                .filter(each -> each.increment() > version.increment())
+                .toList();
+        later.stream()
+                .flatMap(each -> each.groupNames().stream())
+                .filter(group -> !version.groupNames().contains(group))
+                .distinct()
+                .forEach(group -> note.accept("consumer group " + group
+                        + " is left out, because the last increment before the restored time lacks it"));
+        if (!later.isEmpty()) {
+            RestoredGroups.changes(
+                            version.record().getGroupsList(),
+                            later.getFirst().record().getGroupsList())
+                    .forEach(note);
+        }
+        NamespaceVersion before = history().versionAt(until);
+        if (before.timeMillis() <= until) {
+            before.groupNames().stream()
+                    .filter(group -> !version.groupNames().contains(group))
+                    .forEach(group -> note.accept("consumer group " + group
+                            + " is left out, because the last increment lacks it; undo removals to get it"));
+        }
     }
 
-    /** The oldest one if all are later. */
-    private static NamespaceVersion lastUpTo(List<NamespaceVersion> newestFirst, long timeMillis) {
-        return newestFirst.stream()
-                .filter(each -> each.timeMillis() <= timeMillis)
-                .findFirst()
-                .orElse(newestFirst.getLast());
+    /** Whether a history's namespace was created between {@link #then} and the restored time, and no recovery was. */
+    private boolean isCreatedSince(NamespaceHistory history) {
+        NamespaceVersion first = history.versions().getFirst();
+        return first.increment() > then.getIncrement()
+                && first.isCreatedBy(until)
+                && !ControlHistory.isBrokenBetween(then, first.manifest());
+    }
+
+    /** A time that restores all of a history that is not the newest. */
+    private Instant endOf(int history) {
+        long end = histories.get(history).versions().getLast().endMillis();
+        return Instant.ofEpochMilli(Math.min(end, histories.get(history + 1).copiedFromMillis() - 1));
     }
 }

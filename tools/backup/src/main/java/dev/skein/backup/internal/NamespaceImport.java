@@ -44,7 +44,7 @@ final class NamespaceImport {
                 sources.add(source);
                 LateChanges late = new LateChanges(shard, untilMillis, losses);
                 source.withhold(new WithheldMessages(shard, untilMillis, erased, late, losses));
-                rooms.add(new RestoredRooms(shard, erased, late, losses));
+                rooms.add(new RestoredRooms(shard, erased, late));
                 if (plan.spec().getChanges()) {
                     source.keepEarlierMarkers();
                     source.countRemovedRevisions();

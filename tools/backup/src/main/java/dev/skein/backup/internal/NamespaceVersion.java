@@ -21,6 +21,12 @@ record NamespaceVersion(Manifest manifest, NamespaceRecord record, List<ShardFil
         return record.getEpoch() == other.record.getEpoch();
     }
 
+    /** Whether the cluster had this namespace at an increment, which need not have copied it. */
+    boolean existsIn(Manifest increment) {
+        String name = record.getSpec().getName();
+        return increment.containsExisting(name) && increment.getExistingOrThrow(name) == record.getEpoch();
+    }
+
     /** A cluster that reaches feature level 9 takes a namespace's epoch as its origin. */
     NamespaceAccess access() {
         NamespaceAccess access = record.getAccess();

@@ -65,11 +65,9 @@ final class ProgressImport {
 
     RestoredGroups.Progress run(RestorePlan plan) {
         boolean rewound = !failedLater.isEmpty();
-        boolean recovered = false;
         for (RestorePlan.Shard shard : RestoredGroups.shardsOf(group.getSpec().getChannels(), plan.shards())) {
             rewound |= rewind(shard);
             ShardFile known = RestoredGroups.progressFile(group, shard);
-            recovered |= known.epoch() != shard.files().get(0).epoch();
             forEachPending(known, this::add);
             if (!known.equals(shard.last())) {
                 addGrown(known, shard.last());
@@ -82,9 +80,6 @@ final class ProgressImport {
         RestoredGroups.shardsOf(rename(group.getSpec().getChannels()), batches).forEach(this::send);
         if (batches.stream().anyMatch(batch -> batch.channels > RestoreLimits.PENDING_CHANNELS_MAX)) {
             return RestoredGroups.Progress.TOO_MANY_CHANNELS;
-        }
-        if (recovered) {
-            return RestoredGroups.Progress.RECOVERED;
         }
         return rewound ? RestoredGroups.Progress.REWOUND : RestoredGroups.Progress.EXACT;
     }
@@ -99,13 +94,6 @@ final class ProgressImport {
         for (int i = Math.max(0, settled - 1); i <= settled && i < shard.files().size() - 1; i++) {
             forEachRegaining(shard.files().get(i), shard, this::add);
         }
-        // Progress in the messages that a recovery lost says nothing of those that have their serials now.
-        shard.kept()
-                .ifPresent(kept -> forEachRegaining(kept.last(), shard, row -> {
-                    if (!kept.isLost(row.getChannel(), row.getDoneThrough() + 1)) {
-                        add(row.toBuilder().clearDoneAhead().build());
-                    }
-                }));
         return channelsAdded() > before;
     }
 

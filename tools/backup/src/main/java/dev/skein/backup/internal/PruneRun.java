@@ -1,8 +1,5 @@
 package dev.skein.backup.internal;
 
-import dev.skein.backup.model.BackupException;
-import dev.skein.backup.model.BackupProgress;
-import dev.skein.backup.model.PruneReport;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.BackupFile;
 import dev.skein.backup.internal.format.BackupWriter;
@@ -13,6 +10,9 @@ import dev.skein.backup.internal.format.IncrementWriter;
 import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.backup.internal.format.ShardFileWriter;
 import dev.skein.backup.internal.format.Storage;
+import dev.skein.backup.model.BackupException;
+import dev.skein.backup.model.BackupProgress;
+import dev.skein.backup.model.PruneReport;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
@@ -146,10 +146,8 @@ public final class PruneRun {
         }
         for (int shard = 0; shard < merged.getShardsCount(); shard++) {
             int number = shard;
-            List<ShardFile> chain = ShardHistory.chain(
-                    ShardFile.linked(
-                            files.stream().map(each -> each.get(number)).toList()),
-                    files.size() - 1);
+            List<ShardFile> chain =
+                    ShardFile.chain(files.stream().map(each -> each.get(number)).toList());
             BackupFile target = base.shardFile(name, shard);
             ShardRecord record = mergeShard(chain, target, last.manifest().getTimeMs(), merged.getSpec());
             // This is about to become the only copy.
@@ -162,8 +160,7 @@ public final class PruneRun {
     private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, NamespaceSpec spec) {
         int chunkBytes = BackupRun.chunkBytes(spec.getShards());
         ShardFile last = chain.getLast();
-        RestorePlan.Shard plan = new RestorePlan.Shard(
-                chain, Optional.of(last), Optional.of(last), List.of(), timeMillis, Optional.empty());
+        RestorePlan.Shard plan = new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), timeMillis, false);
         try (FileThreads readers = FileThreads.readers();
                 ShardFileWriter writer = ShardFileWriter.create(
                         target,

@@ -1,8 +1,9 @@
 package dev.skein.backup.internal;
 
 import com.google.protobuf.ByteString;
-import dev.skein.backup.model.BackupException;
 import dev.skein.backup.internal.format.FileErrors;
+import dev.skein.backup.internal.format.ShardFile;
+import dev.skein.backup.model.BackupException;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -16,9 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,55 +36,28 @@ final class RemovalTable {
     private static final int LAST = 16;
     private static final int CAUSE = 24;
 
+    /** Says that no message is gone. */
+    static final RemovalTable NONE = new RemovalTable(ByteBuffer.allocate(0), ByteBuffer.allocate(0));
+
     private final ByteBuffer names;
     private final ByteBuffer rows;
 
-    private final boolean listsAll;
-
-    private RemovalTable(ByteBuffer names, ByteBuffer rows, boolean listsAll) {
-        this.listsAll = listsAll;
+    private RemovalTable(ByteBuffer names, ByteBuffer rows) {
         this.names = names;
         this.rows = rows;
     }
 
-    /** Channel records in the order of their names. */
-    @FunctionalInterface
-    interface Source {
-        void forEach(Consumer<ChannelState> target);
-    }
-
-    /** A source that says nothing of the channels that it lacks. */
-    record Partial(Source channels) implements Source {
-        @Override
-        public void forEach(Consumer<ChannelState> target) {
-            channels.forEach(target);
-        }
-    }
-
-    static RemovalTable of(Source channels) {
+    static RemovalTable of(ShardFile file) {
         try (FileChannel names = temporaryFile();
                 FileChannel rows = temporaryFile()) {
             Writer writer = new Writer(stream(names), stream(rows));
-            channels.forEach(writer::add);
+            file.forEachChannel(writer::add);
             writer.names.flush();
             writer.rows.flush();
-            return new RemovalTable(map(names), map(rows), !(channels instanceof Partial));
+            return new RemovalTable(map(names), map(rows));
         } catch (IOException failed) {
             throw unwritable(failed);
         }
-    }
-
-    /**
-     * Why a message is gone; null if no table says so. It counts as superseded only if no history has removed it in
-     * another way, because a restore may bring superseded messages back.
-     */
-    static @Nullable GapCause lastCause(List<RemovalTable> tables, byte[] channel, long serial) {
-        GapCause cause = null;
-        for (int i = tables.size() - 1; i >= 0 && (cause == null || cause == GapCause.GAP_CAUSE_SUPERSEDED); i--) {
-            GapCause here = tables.get(i).cause(channel, serial);
-            cause = here == null ? cause : here;
-        }
-        return cause;
     }
 
     boolean hasSuperseded() {
@@ -93,7 +65,7 @@ final class RemovalTable {
                 .anyMatch(row -> rows.getInt(row * ROW_BYTES + CAUSE) == GapCause.GAP_CAUSE_SUPERSEDED_VALUE);
     }
 
-    /** A channel without rows has been forgotten with all its messages, unless the source is partial. */
+    /** Why a message is gone, or null. A channel without rows has been forgotten with all its messages. */
     @Nullable
     GapCause cause(byte[] channel, long serial) {
         ByteBuffer name = ByteBuffer.wrap(channel);
@@ -110,7 +82,7 @@ final class RemovalTable {
         }
         int row = low - 1;
         if (row < 0 || !name(row).equals(name)) {
-            return listsAll ? GapCause.GAP_CAUSE_RETENTION : null;
+            return this == NONE ? null : GapCause.GAP_CAUSE_RETENTION;
         }
         return serial <= rows.getLong(row * ROW_BYTES + LAST)
                 ? Objects.requireNonNullElse(

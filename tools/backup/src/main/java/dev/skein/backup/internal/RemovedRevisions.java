@@ -6,7 +6,6 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.wire.ChangeKinds;
-import java.util.List;
 
 /**
  * Counts the edits and appends that a restored message may have had at the restored time, and lacks now. An edit
@@ -14,16 +13,15 @@ import java.util.List;
  *
  * @param settled the removals that are known to lie before the restored time
  */
-record RemovedRevisions(List<RemovalTable> settled, List<RemovalTable> removals, Shortfall found) {
+record RemovedRevisions(RemovalTable settled, RemovalTable removals, Shortfall found) {
 
     /** Takes a message from before the restored time that is left out. */
     void add(MessageRun run, int ordinal) throws InvalidProtocolBufferException {
         Change change = MessageBody.parseFrom(run.getBodies(ordinal)).getChange();
         byte[] channel = run.getChannelBytes().toByteArray();
         if (ChangeKinds.isRevision(change.getKind())
-                && RemovalTable.lastCause(removals, channel, change.getTarget()) == null
-                && RemovalTable.lastCause(settled, channel, run.getFirstSerial() + ordinal)
-                        != GapCause.GAP_CAUSE_DELETED) {
+                && removals.cause(channel, change.getTarget()) == null
+                && settled.cause(channel, run.getFirstSerial() + ordinal) != GapCause.GAP_CAUSE_DELETED) {
             found.add(run.getChannel(), 1);
         }
     }

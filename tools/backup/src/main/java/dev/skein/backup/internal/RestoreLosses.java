@@ -33,15 +33,6 @@ final class RestoreLosses {
     /** Rooms that keep changes from the increment after the restored time. */
     final Shortfall roomsNotUndone = new Shortfall();
 
-    /** Rooms whose changes after a forced recovery are not all in the backup. */
-    final Shortfall roomsAcrossRecovery = new Shortfall();
-
-    /** Rooms whose owners left or were demoted after a forced recovery, without a successor among the participants. */
-    final Shortfall roomsWithoutOwner = new Shortfall();
-
-    /** Rooms whose creation a forced recovery lost, and whose name a later room has. */
-    final Shortfall roomsCreatedAgain = new Shortfall();
-
     final UncopiedMessages uncopied = new UncopiedMessages();
 
     final long nowMillis;
@@ -76,13 +67,6 @@ final class RestoreLosses {
                         roomsNotUndone.note(
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"
                                         + " have changed those before the restored time are gone"),
-                        roomsAcrossRecovery.note(
-                                "check the participants and settings of rooms in which messages after a"
-                                        + " forced recovery are gone; those may have changed them"),
-                        roomsWithoutOwner.note("appoint an owner in rooms whose owners left or were demoted after a"
-                                + " forced recovery"),
-                        roomsCreatedAgain.note("rooms do not get the removals and bans of those that were created"
-                                + " under the same name after a forced recovery"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"
                                 + " around the restored time, perhaps before it"),
                         trimmedAtUnknownTime.note("messages come back that were trimmed between the two increments"

@@ -1,12 +1,11 @@
 package dev.skein.backup.internal;
 
-import com.google.common.collect.Lists;
+import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.internal.format.ShardFile;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.internal.format.BackupDirectory;
-import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.NamespaceAccess;
@@ -19,10 +18,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param groups its consumer groups at that time
  * @param expiredMillis messages whose time to live had passed at this time are left out
  * @param lastIncrement the newest increment that has one of its files, and thus the progress of its groups
+ * @param historyEnd the last increment of its history, if a later history follows
  * @param notes what these files cannot restore
  */
 record RestorePlan(
@@ -41,6 +43,7 @@ record RestorePlan(
         List<Shard> shards,
         long expiredMillis,
         int lastIncrement,
+        OptionalInt historyEnd,
         List<String> notes) {
 
     /**
@@ -49,23 +52,38 @@ record RestorePlan(
      * @param files a full copy and the files that continue it
      * @param settled the last of them that lies wholly within the restored time
      * @param removals the one whose channels say which messages of it and of earlier files are gone
-     * @param recoveries lead from the last of the files to each later history of the shard, whose removals also apply
      * @param removalsMillis the gaps of {@code removals} cover every deletion before this time; 0 without that file
-     * @param kept what the first of the files lacks of the time before it, if it is a copy after a lossy recovery
+     * @param ended whether a later history follows
      */
     record Shard(
             List<ShardFile> files,
             Optional<ShardFile> settled,
             Optional<ShardFile> removals,
-            List<EpochChange> recoveries,
             long removalsMillis,
-            Optional<KeptMessages> kept) {
+            boolean ended) {
 
-        /** Adds histories that are older than the other later ones. */
-        Shard withRemovalsOf(List<EpochChange> histories) {
-            List<EpochChange> all =
-                    Stream.concat(histories.stream(), recoveries.stream()).toList();
-            return new Shard(files, settled, removals, all, removalsMillis, kept);
+        /** With removals undone, it has the last file before the restored time, and the messages of the next one. */
+        static Shard of(NamespaceChoice choice, int shard, RestoreOptions options) {
+            List<NamespaceVersion> copies = choice.history().copies();
+            List<ShardFile> files = choice.history().files(shard);
+            int count = files.size();
+            while (count > 0 && files.get(count - 1).record().getTimeMs() > untilMillis(options)) {
+                count--;
+            }
+            Optional<ShardFile> settled = count == 0 ? Optional.empty() : Optional.of(files.get(count - 1));
+            if (!options.undoRemovals()) {
+                return new Shard(
+                        files,
+                        settled,
+                        Optional.of(files.getLast()),
+                        copies.getLast().timeMillis(),
+                        false);
+            }
+            long removalsMillis = count == 0
+                    ? 0
+                    : copies.get(copies.size() - files.size() + count - 1).timeMillis();
+            List<ShardFile> read = files.subList(0, Math.min(count + 1, files.size()));
+            return new Shard(read, settled, settled, removalsMillis, !choice.isNewest());
         }
 
         /** How many of the files lie wholly within the restored time. */
@@ -73,22 +91,19 @@ record RestorePlan(
             return settled.map(files::indexOf).orElse(-1) + 1;
         }
 
-        /** The removals that apply, oldest first. */
-        List<RemovalTable.Source> removalSources() {
-            List<RemovalTable.Source> sources = new ArrayList<>();
-            removals.ifPresent(file -> sources.add(file::forEachChannel));
-            recoveries.forEach(change -> sources.add(new RemovalTable.Partial(change::forEachRemoval)));
-            return sources;
-        }
-
-        /** Whether some of them were recorded after the restored time. */
+        /** Whether the removals that apply were recorded after the restored time. */
         boolean hasLaterRemovals() {
-            return !recoveries.isEmpty() || !removals.equals(settled);
+            return !removals.equals(settled);
         }
 
         /** Whether the last file reaches beyond the restored time, and its removals do not apply. */
         boolean undoesRemovals() {
             return !hasLaterRemovals() && settledFiles() < files.size();
+        }
+
+        /** Whether a file may lack erasures from before its time: a recovery lost them, or another history has them. */
+        boolean mayLackErasures(ShardFile file) {
+            return ended || file.followsRecovery();
         }
 
         ShardFile last() {
@@ -98,10 +113,9 @@ record RestorePlan(
 
     /** @param note told of what is left out, such as a namespace that did not exist */
     static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> note) {
-        long until = untilMillis(options);
         List<String> wanted = options.namespaces();
         Set<String> names = new TreeSet<>();
-        Map<String, List<NamespaceVersion>> histories = new TreeMap<>();
+        Map<String, List<NamespaceVersion>> versions = new TreeMap<>();
         List<Manifest> manifests = new ArrayList<>();
         backup.forEachIncrement(increment -> {
             Manifest manifest = increment.manifest();
@@ -113,8 +127,7 @@ record RestorePlan(
                 String name = record.getSpec().getName();
                 names.add(name);
                 if (wanted.isEmpty() || wanted.contains(name)) {
-                    histories
-                            .computeIfAbsent(name, key -> new ArrayList<>())
+                    versions.computeIfAbsent(name, key -> new ArrayList<>())
                             .add(new NamespaceVersion(manifest, record, increment.files(record)));
                 }
             }
@@ -125,18 +138,19 @@ record RestorePlan(
             }
         }
         if (backup.catalog().getBase() > 0) {
-            checkNotPruned(until, manifests.getLast(), histories.values());
+            checkNotPruned(untilMillis(options), manifests.getLast(), versions.values());
         }
         List<RestorePlan> plans = new ArrayList<>();
-        for (List<NamespaceVersion> history : histories.values()) {
-            NamespaceChoice choice = NamespaceChoice.of(history, options);
-            NamespaceExistence existence = new NamespaceExistence(manifests, choice);
-            if (!wanted.isEmpty() || existence.isIncluded(options)) {
-                plans.add(plan(choice, existence, options));
+        versions.forEach((name, newestFirst) -> {
+            NamespaceChoice choice = new NamespaceChoice(manifests.reversed(), newestFirst.reversed(), options);
+            if (!wanted.isEmpty() || choice.exists()) {
+                choice.checkTime();
+                plans.add(plan(choice, options));
             } else {
-                note.accept(existence.whyLeftOut());
+                note.accept(name + " is left out, because the backup does not show it at the restored time; name it to"
+                        + " restore it");
             }
-        }
+        });
         if (plans.isEmpty() && !options.keys()) {
             throw notFound(Checks.text("namespace", "none", "one of the deleted ones: " + String.join(", ", names)));
         }
@@ -144,8 +158,8 @@ record RestorePlan(
     }
 
     /** If a shard of the base was recovered while it was copied, its history before that is gone too. */
-    private static void checkNotPruned(long until, Manifest base, Collection<List<NamespaceVersion>> histories) {
-        long begin = histories.stream()
+    private static void checkNotPruned(long until, Manifest base, Collection<List<NamespaceVersion>> versions) {
+        long begin = versions.stream()
                 .map(List::getLast)
                 .filter(oldest -> oldest.increment() == base.getIncrement())
                 .flatMap(oldest -> oldest.files().stream())
@@ -188,65 +202,43 @@ record RestorePlan(
         return shards.stream().flatMap(shard -> shard.files.stream());
     }
 
-    private static RestorePlan plan(NamespaceChoice choice, NamespaceExistence existence, RestoreOptions options) {
-        List<NamespaceVersion> history = choice.history();
+    private static RestorePlan plan(NamespaceChoice choice, RestoreOptions options) {
+        List<NamespaceVersion> versions = choice.history().versions();
         NamespaceVersion version = choice.version();
-        List<NamespaceVersion> generation = Lists.reverse(history).stream()
-                .filter(version::isOfSameNamespace)
-                .toList();
-        String name = version.record().getSpec().getName();
-        long until = untilMillis(options);
         List<String> notes = new ArrayList<>();
-        choice.explain(options, notes::add);
-        existence.explain(notes::add);
-        List<LostNamespace> removing = choice.lost().stream()
-                .filter(each -> each.removesFrom(version, options))
-                .toList();
+        choice.explain(notes::add);
         NamespaceSpec spec = RestoredSettings.of(
-                generation.stream()
-                        .filter(each -> each.timeMillis() >= version.timeMillis())
+                versions.stream()
+                        .filter(each -> each.increment() >= version.increment())
                         .map(each -> each.record().getSpec())
                         .toList(),
                 notes::add);
-        RestoredSettings.compare(spec, version.record().getSpec(), "before the restored time", notes::add);
-        RestoredSettings.compare(spec, history.get(0).record().getSpec(), "after it was created again", notes::add);
+        List<Shard> shards = IntStream.range(0, version.files().size())
+                .mapToObj(shard -> Shard.of(choice, shard, options))
+                .toList();
+        return new RestorePlan(
+                spec,
+                version.access(),
+                version.record().getGroupsList(),
+                shards,
+                version.timeMillis(),
+                lastIncrement(choice.history(), shards),
+                choice.isNewest()
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(versions.getLast().increment()),
+                notes);
+    }
 
-        List<Shard> shards = new ArrayList<>();
-        int lastIncrement = 0;
-        EarlierSettings earlier = new EarlierSettings(generation, until);
-        choice.lost().forEach(earlier::addLost);
-        for (int shard = 0; shard < version.files().size(); shard++) {
-            int number = shard;
-            String label = name + "/" + shard;
-            Consumer<String> note = text -> notes.add(label + " " + text);
-            ShardHistory shardHistory = new ShardHistory(generation, shard, options, note);
-            List<ShardFile> files = shardHistory.files();
-            Shard chosen = shardHistory.choose();
-            List<EpochChange> copies = removing.stream()
-                    .flatMap(each -> each.changesFrom(number, chosen))
-                    .toList();
-            shards.add(chosen.withRemovalsOf(copies));
-            shardHistory.noteMaybeRemoved(copies, "in the lost namespace");
-            shardHistory.noteForgotten(shards.get(shard).recoveries());
-            NamespaceVersion holder =
-                    generation.get(files.indexOf(shards.get(shard).last()));
-            lastIncrement = Math.max(lastIncrement, holder.increment());
-            earlier.addShard(files, chosen);
-            if (spec.getRetention().getLatestPerKey()) {
-                shards.get(shard).kept().ifPresent(kept -> kept.noteUnknownValues(note));
-            }
-        }
-        spec = earlier.applyTo(spec, options.undoRemovals(), notes::add);
-        List<ConsumerGroup> groups = new ArrayList<>(version.record().getGroupsList());
-        if (!options.undoRemovals()) {
-            earlier.preferGroupsIn(groups, notes::add);
-        }
-        history.stream()
-                .filter(each -> each.timeMillis() <= until)
+    private static int lastIncrement(NamespaceHistory history, List<Shard> shards) {
+        return history.copies().reversed().stream()
+                .filter(copy -> IntStream.range(0, shards.size())
+                        .anyMatch(shard -> copy.files()
+                                .get(shard)
+                                .path()
+                                .equals(shards.get(shard).last().path())))
                 .findFirst()
-                .filter(version::isOfSameNamespace)
-                .ifPresent(then -> RestoredGroups.noteLeftOut(then.record().getGroupsList(), groups, notes::add));
-        return new RestorePlan(spec, version.access(), groups, shards, version.timeMillis(), lastIncrement, notes);
+                .orElseThrow()
+                .increment();
     }
 
     private static SkeinException notFound(String text) {

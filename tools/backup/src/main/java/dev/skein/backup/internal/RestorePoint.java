@@ -1,8 +1,8 @@
 package dev.skein.backup.internal;
 
-import dev.skein.client.SkeinException;
-import dev.skein.backup.model.RestoreOptions;
 import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.client.SkeinException;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.backup.v1.Catalog;
 import java.nio.charset.StandardCharsets;
@@ -34,8 +34,8 @@ record RestorePoint(
 
     /** That of an interrupted restore with the same options, or else the last increment. */
     static RestorePoint choose(BackupDirectory backup, RestoreOptions options, BackupCalls calls) {
-        List<TokenRevocation> erasures = new CredentialCopy(calls, false)
-                .export()
+        List<TokenRevocation> erasures = new CredentialCopy(calls)
+                .export(false)
                 .flatMap(page -> page.getErasedUsersList().stream())
                 .toList();
         for (String name : targetNames(backup, options)) {
@@ -48,11 +48,11 @@ record RestorePoint(
         return of(backup, options, erasures);
     }
 
-    /** Covers all that decides which records are sent. A release that numbers them differently must change the 6. */
+    /** Covers all that decides which records are sent. A release that numbers them differently must change the 7. */
     String restoreId(RestorePlan plan) {
         Catalog catalog = backup.catalog();
         List<Object> inputs = List.of(
-                6,
+                7,
                 catalog.getBackupId(),
                 catalog.getManifest().getChecksum() ^ catalog.getBaseManifest().getChecksum(),
                 plan.name(),

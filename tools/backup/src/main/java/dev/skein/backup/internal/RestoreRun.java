@@ -1,16 +1,15 @@
 package dev.skein.backup.internal;
 
-import dev.skein.client.SkeinClient;
-import dev.skein.client.Reason;
-import dev.skein.client.RetryAdvice;
-import dev.skein.client.SkeinException;
-import dev.skein.backup.model.RestoreOptions;
-import dev.skein.backup.model.RestoreReport;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.backup.internal.format.Increment;
-import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.backup.internal.format.Storage;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
@@ -20,11 +19,11 @@ import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.backup.v1.BeginRestoreRequest;
 import dev.skein.proto.backup.v1.BeginRestoreResponse;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
+import dev.skein.proto.backup.v1.HashedKey;
 import dev.skein.proto.backup.v1.ShardRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * One restore. The names and all checksums are checked before the cluster is changed, and all namespaces are filled
@@ -59,19 +58,20 @@ public final class RestoreRun {
             String text = Checks.text("namespaces", names, "exactly one, to restore under a new name");
             throw new SkeinException(Reason.INVALID_ARGUMENT, text, RetryAdvice.NEVER, Map.of());
         }
-        CredentialCopy credentials = new CredentialCopy(calls, options.keys());
+        CredentialCopy credentials = new CredentialCopy(calls);
         Increment listing = backup.lastWithRevocations();
-        credentials.check(backup, listing);
+        List<HashedKey> keys = options.keys() ? CredentialCopy.readKeys(point, notes::add) : List.of();
         List<BeginRestoreRequest> requests =
                 plans.stream().map(plan -> request(point, plan)).toList();
         checkNames(requests);
         checkBlocks(plans);
         long until = RestorePlan.untilMillis(point.options());
         LateLetters letters = new LateLetters(backup, plans, until);
-        int keysAdded = credentials.restore(backup, listing, until, notes::add);
+        credentials.restoreRevocations(backup, listing, notes::add);
         if (!backup.equals(newest)) {
-            new CredentialCopy(calls, false).restore(newest, newest.lastWithRevocations(), until, note -> {});
+            credentials.restoreRevocations(newest, newest.lastWithRevocations(), _ -> {});
         }
+        int keysAdded = credentials.restoreKeys(keys, notes::add);
         long fileBytes = plans.stream()
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
@@ -95,19 +95,11 @@ public final class RestoreRun {
     }
 
     private void checkBlocks(List<RestorePlan> plans) {
-        Stream<ShardFile> afterRecoveries = plans.stream()
-                .flatMap(plan -> plan.shards().stream())
-                .flatMap(shard -> shard.recoveries().stream())
-                .flatMap(change -> change.later().stream())
-                .distinct();
         try (FileThreads readers = FileThreads.readers()) {
-            readers.forEach(
-                    Stream.concat(plans.stream().flatMap(RestorePlan::files), afterRecoveries)
-                            .toList(),
-                    file -> {
-                        file.checkBlocks();
-                        meter.add(0, 0, 0);
-                    });
+            readers.forEach(plans.stream().flatMap(RestorePlan::files).toList(), file -> {
+                file.checkBlocks();
+                meter.add(0, 0, 0);
+            });
         }
     }
 

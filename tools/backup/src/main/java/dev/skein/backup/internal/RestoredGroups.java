@@ -12,13 +12,11 @@ import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ConsumerBacklog;
-import dev.skein.proto.replication.v1.ControlRecovery;
 import dev.skein.wire.ChannelHash;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +30,6 @@ final class RestoredGroups {
     enum Progress {
         EXACT,
         REWOUND,
-        RECOVERED,
         TOO_MANY_CHANNELS,
         BY_TIME
     }
@@ -76,8 +73,6 @@ final class RestoredGroups {
             case REWOUND ->
                 "where it was in each channel, and may repeat messages in channels that got removed or failed"
                         + " ones back";
-            case RECOVERED ->
-                "where it was in each channel after a forced recovery, and may repeat acknowledged messages";
             case TOO_MANY_CHANNELS ->
                 "but may repeat acknowledged messages, because more than " + RestoreLimits.PENDING_CHANNELS_MAX
                         + " channels of a shard have a backlog";
@@ -114,48 +109,6 @@ final class RestoredGroups {
                     + ", so deleting from " + namespace + " does not remove them");
         }
         return notes;
-    }
-
-    /**
-     * Takes the groups from before a forced recovery. It may have lost their creation or a change, and the earlier
-     * history has no progress of a later group of the same name.
-     */
-    static void prefer(List<ConsumerGroup> earlier, List<ConsumerGroup> groups, Consumer<String> note) {
-        for (ConsumerGroup group : earlier) {
-            if (groups.stream()
-                    .noneMatch(each -> each.getId() == group.getId()
-                            && changes(group, each).isEmpty())) {
-                groups.removeIf(each -> hasNameOf(each, group));
-                groups.add(group);
-                note.accept("consumer group " + group.getSpec().getName() + " is as it was before a forced recovery");
-            }
-        }
-    }
-
-    /** Removes the groups that only the survivor still had, because a recovery lost their deletion. */
-    static void dropRevived(
-            List<ConsumerGroup> earlier, ControlRecovery recovery, List<ConsumerGroup> groups, Consumer<String> note) {
-        for (ConsumerGroup group : List.copyOf(groups)) {
-            if (group.getStartedMs() < recovery.getTimeMs()
-                    && earlier.stream().noneMatch(each -> hasNameOf(each, group))) {
-                groups.remove(group);
-                note.accept("consumer group " + group.getSpec().getName()
-                        + " is left out, because a forced recovery undid its deletion");
-            }
-        }
-    }
-
-    /** Names the groups of the restored time that the restore lacks. */
-    static void noteLeftOut(List<ConsumerGroup> then, List<ConsumerGroup> restored, Consumer<String> note) {
-        then.stream()
-                .filter(group -> restored.stream().noneMatch(each -> hasNameOf(each, group)))
-                .forEach(
-                        group -> note.accept("consumer group " + group.getSpec().getName()
-                                + " is left out, because the last increment lacks it; undo removals to get it"));
-    }
-
-    private static boolean hasNameOf(ConsumerGroup one, ConsumerGroup other) {
-        return one.getSpec().getName().equals(other.getSpec().getName());
     }
 
     /** Names the groups that differ in the increment after the one whose groups are restored. */

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * hold, so that a restore lets no removed user back in. If removals are undone, a room is as the last increment before
  * that time has it, except for what {@link LateChanges} have changed. Erased users stay out in any case.
  */
-record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late, RestoreLosses losses) {
+record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late) {
 
     /** Passes on a record without its room. One that has only participants is left out. */
     static void withoutRoom(ChannelState channel, Consumer<ChannelState> target) {
@@ -28,14 +28,6 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
     /** Passes on records that have only a room or its participants. A shard keeps the first settings that it gets. */
     void forEach(Consumer<ChannelState> target) {
         ShardFile newest = plan.last();
-        if (!plan.recoveries().isEmpty()) {
-            RoomsBeforeRecovery.forEach(
-                    newest,
-                    plan.recoveries(),
-                    losses,
-                    part -> copy(newest, part, channel -> true, (channel, user) -> Optional.of(user), target));
-            return;
-        }
         Set<String> earlier = new HashSet<>();
         if (late.hasIncompleteRooms()) {
             copy(newest, late::isIncomplete, (channel, user) -> Optional.empty(), target);
@@ -72,8 +64,8 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
     }
 
     /** The file reflects the erasures before this time. A forced recovery may have lost any since the user joined. */
-    private static long sinceMillis(ShardFile file, ParticipantRecord participant) {
-        return file.followsRecovery() && participant.getJoinedMs() != 0
+    private long sinceMillis(ShardFile file, ParticipantRecord participant) {
+        return plan.mayLackErasures(file) && participant.getJoinedMs() != 0
                 ? participant.getJoinedMs()
                 : file.record().getTimeMs();
     }
@@ -83,25 +75,18 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
             Predicate<String> rooms,
             BiFunction<String, ParticipantRecord, Optional<ParticipantRecord>> participants,
             Consumer<ChannelState> target) {
-        file.forEachChannel(channel -> copy(file, channel, rooms, participants, target));
-    }
-
-    private void copy(
-            ShardFile file,
-            ChannelState channel,
-            Predicate<String> rooms,
-            BiFunction<String, ParticipantRecord, Optional<ParticipantRecord>> participants,
-            Consumer<ChannelState> target) {
-        ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
-        if (channel.hasRoom() && rooms.test(channel.getChannel())) {
-            part.setRoom(withoutErasedDescription(late.withSettings(channel.getChannel(), channel.getRoom())));
-        }
-        channel.getParticipantsList().stream()
-                .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
-                .filter(each -> !erased.isErased(each.getUser(), each.getJoinedMs(), sinceMillis(file, each)))
-                .forEach(part::addParticipants);
-        if (part.hasRoom() || part.getParticipantsCount() > 0) {
-            target.accept(part.build());
-        }
+        file.forEachChannel(channel -> {
+            ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
+            if (channel.hasRoom() && rooms.test(channel.getChannel())) {
+                part.setRoom(withoutErasedDescription(late.withSettings(channel.getChannel(), channel.getRoom())));
+            }
+            channel.getParticipantsList().stream()
+                    .flatMap(each -> participants.apply(channel.getChannel(), each).stream())
+                    .filter(each -> !erased.isErased(each.getUser(), each.getJoinedMs(), sinceMillis(file, each)))
+                    .forEach(part::addParticipants);
+            if (part.hasRoom() || part.getParticipantsCount() > 0) {
+                target.accept(part.build());
+            }
+        });
     }
 }

@@ -1,26 +1,22 @@
 package dev.skein.backup.internal;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import dev.skein.proto.admin.v1.EdgeClients;
-import dev.skein.proto.admin.v1.EdgeGrant;
-import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Retention;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the settings of a restored namespace. They are the newest ones, so that a restore opens no channel that was
- * closed since. Only retention goes back when removals are undone, or across a recovery. A backup does not know when
- * between two increments it was changed, so each limit is the looser one of both.
+ * Chooses the settings of a restored namespace. They are the newest ones of its history, so that a restore opens no
+ * channel that was closed since. Only retention goes back when removals are undone. A backup does not know when between
+ * two increments it was changed, so each limit is the looser one of both.
  */
 final class RestoredSettings {
 
     private RestoredSettings() {}
 
-    /** @param specs of the increment whose removals apply, and of all later ones */
+    /** @param specs of the increment whose removals apply, and of the later ones of its history */
     static NamespaceSpec of(List<NamespaceSpec> specs, Consumer<String> note) {
         NamespaceSpec newest = specs.getLast();
         Retention before = specs.get(0).getRetention();
@@ -33,76 +29,21 @@ final class RestoredSettings {
         if (before.equals(after) && !looser.equals(newest.getRetention())) {
             note.accept(newest.getName() + " has its retention of the restored time, which was changed later");
         }
+        compare(newest, specs.getFirst(), note);
         return looser.equals(newest.getRetention())
                 ? newest
                 : newest.toBuilder().setRetention(looser).build();
     }
 
-    /** For the history before a lossy recovery, which may have lost the settings that its messages need. */
-    static NamespaceSpec acrossRecovery(NamespaceSpec earlier, NamespaceSpec later, Consumer<String> note) {
-        NamespaceSpec.Builder spec = later.toBuilder();
-        if (!earlier.getRetention().equals(later.getRetention())) {
-            spec.setRetention(looser(earlier.getRetention(), later.getRetention(), later.getChanges()));
-            note.accept(later.getName()
-                    + " has the looser of each retention limit from before and after a forced recovery");
-        }
-        return spec.build();
-    }
-
-    /** Changes cannot be switched off, but a recovery may have lost that they were switched on. */
-    static NamespaceSpec withChangesOf(NamespaceSpec earlier, NamespaceSpec later) {
-        if (!earlier.getChanges() || later.getChanges()) {
-            return later;
-        }
-        NamespaceSpec.Builder spec = later.toBuilder().setChanges(true);
-        spec.getRetentionBuilder().clearLatestPerKey();
-        return spec.build();
-    }
-
-    /** A recovery may have lost a restriction of users' access, so each is the stricter one of both. */
-    static NamespaceSpec withAccessOf(NamespaceSpec earlier, NamespaceSpec later, Consumer<String> note) {
-        EdgeOptions old = earlier.getEdge();
-        EdgeOptions now = later.getEdge();
-        EdgeOptions.Builder edge = now.toBuilder()
-                .setSubscribe(stricter(old.getSubscribe(), now.getSubscribe()))
-                .setPublish(stricter(old.getPublish(), now.getPublish()))
-                .setPresence(stricter(old.getPresence(), now.getPresence()))
-                .setHistory(stricter(old.getHistory(), now.getHistory()));
-        boolean offEnded = old.getHistory() == EdgeClients.EDGE_CLIENTS_OFF && now.getHistory() != old.getHistory();
-        if (offEnded || old.getRecovery() == EdgeGrant.EDGE_GRANT_NEVER) {
-            edge.setRecovery(EdgeGrant.EDGE_GRANT_NEVER);
-        }
-        if (old.getUserLimited()) {
-            edge.setUserLimited(true);
-        }
-        if (edge.build().equals(now)) {
-            return later;
-        }
-        note.accept(
-                later.getName() + " has the stricter of each edge permission from before and after a forced recovery");
-        return later.toBuilder().setEdge(edge).build();
-    }
-
-    /** An earlier {@code OFF} counts as {@code NOBODY}, which fits any of the other options. */
-    private static EdgeClients stricter(EdgeClients earlier, EdgeClients later) {
-        if (EnumSet.of(earlier, later)
-                .equals(EnumSet.of(EdgeClients.EDGE_CLIENTS_USERS, EdgeClients.EDGE_CLIENTS_SUBSCRIBERS))) {
-            return EdgeClients.EDGE_CLIENTS_SUBSCRIBED_USERS;
-        }
-        EdgeClients old = earlier == EdgeClients.EDGE_CLIENTS_OFF ? EdgeClients.EDGE_CLIENTS_NOBODY : earlier;
-        return old != EdgeClients.EDGE_CLIENTS_ANYONE && old.getNumber() > later.getNumber() ? old : later;
-    }
-
-    /** Notes the settings in which the restored namespace differs from another state of it, except for retention. */
-    static void compare(NamespaceSpec restored, NamespaceSpec other, String when, Consumer<String> note) {
+    /** Notes the settings in which the restored namespace differs from an earlier state, except for retention. */
+    private static void compare(NamespaceSpec restored, NamespaceSpec other, Consumer<String> note) {
         String names = NamespaceSpec.getDescriptor().getFields().stream()
                 .filter(field -> field.getNumber() != NamespaceSpec.RETENTION_FIELD_NUMBER
-                        && field.getNumber() != NamespaceSpec.SHARDS_FIELD_NUMBER
                         && !restored.getField(field).equals(other.getField(field)))
                 .map(FieldDescriptor::getJsonName)
                 .collect(Collectors.joining(", "));
         if (!names.isEmpty()) {
-            note.accept(restored.getName() + " had other settings " + when + "; check " + names);
+            note.accept(restored.getName() + " had other settings before the restored time; check " + names);
         }
     }
 

@@ -1,19 +1,18 @@
 package dev.skein.backup.internal;
 
-import dev.skein.client.RetryAdvice;
-import dev.skein.client.SkeinException;
-import dev.skein.backup.model.BackupException;
 import dev.skein.backup.internal.format.BackupFile;
 import dev.skein.backup.internal.format.ChannelDelta;
 import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.backup.internal.format.ShardFileWriter;
+import dev.skein.backup.model.BackupException;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
 import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.ExportStart;
 import dev.skein.proto.replication.v1.MessageRun;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,7 +143,7 @@ final class ShardCopy {
     private static void checkFollows(ShardFile last, ExportRequest request, ExportChunk first) {
         String name = request.getNamespace() + "/" + request.getShard();
         long epoch = first.getEpoch();
-        if (last.epoch() != epoch && ShardLineage.epochsOf(List.of(last)).contains(epoch)) {
+        if (last.followsEpoch(epoch)) {
             throw ControlHistory.missedRecovery("the replica of " + name);
         }
         ShardRecord known = last.record();

@@ -25,10 +25,6 @@ final class Shortfall {
         }
     }
 
-    boolean isEmpty() {
-        return messages == 0;
-    }
-
     /** Nothing if no message was counted. */
     Stream<String> note(String text) {
         String where = channels.stream().map(Printable::excerpt).collect(Collectors.joining(", "));

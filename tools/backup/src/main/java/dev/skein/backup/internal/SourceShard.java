@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.skein.backup.internal.format.BackupFile;
+import dev.skein.backup.internal.format.ChunkReader;
 import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.backup.internal.format.ShardFile;
 import dev.skein.proto.client.v1.MessageBody;
@@ -15,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,10 +39,10 @@ final class SourceShard implements AutoCloseable {
 
     private final Deque<MessageRun> runs = new ArrayDeque<>();
 
-    private final List<RemovalTable> removals;
+    private final RemovalTable removals;
 
     /** The removals that are known to lie before the restored time. */
-    private final Supplier<List<RemovalTable>> settled;
+    private final Supplier<RemovalTable> settled;
 
     /** The removals are older than the messages of this file, if there is one. */
     private final Optional<BackupFile> afterRemovals;
@@ -55,7 +55,7 @@ final class SourceShard implements AutoCloseable {
 
     private @Nullable WithheldMessages withheld;
     private @Nullable RemovedRevisions revisions;
-    private @Nullable ShardRuns source;
+    private @Nullable ChunkReader source;
 
     /** @param listener gets the size in the file of each chunk of runs that was read */
     SourceShard(
@@ -68,10 +68,9 @@ final class SourceShard implements AutoCloseable {
         this.unsettledMillis = plan.settledFiles() < plan.files().size()
                 ? plan.settled().map(file -> file.record().getTimeMs()).orElse(0L)
                 : Long.MAX_VALUE;
-        this.removals = plan.removalSources().stream().map(RemovalTable::of).toList();
-        this.settled = Suppliers.memoize(() -> plan.settled().stream()
-                .map(file -> RemovalTable.of(file::forEachChannel))
-                .toList());
+        this.removals = plan.removals().map(RemovalTable::of).orElse(RemovalTable.NONE);
+        this.settled =
+                Suppliers.memoize(() -> plan.settled().map(RemovalTable::of).orElse(RemovalTable.NONE));
         this.losses = losses;
         this.earlier = new EarlierValues(plan, settled, removals, untilMillis, losses.withheld);
     }
@@ -97,12 +96,12 @@ final class SourceShard implements AutoCloseable {
 
     /** Begins to read runs in the background, from so many files at once. */
     void start(FileThreads threads, int filesAhead) {
-        source = new ShardRuns(plan, threads, filesAhead, listener);
+        source = new ChunkReader(ShardFile.withRuns(plan.files()), ShardFile::runs, threads, filesAhead);
     }
 
     /** Reads on until there is a run; false at the end. Call {@link #start} first. */
     boolean hasRun() {
-        ShardRuns started = Objects.requireNonNull(source);
+        ChunkReader started = Objects.requireNonNull(source);
         while (runs.isEmpty() && started.hasNext()) {
             add(started.next());
         }
@@ -122,11 +121,7 @@ final class SourceShard implements AutoCloseable {
         if (withheld != null) {
             withheld.forEachGap(target);
         }
-        Consumer<ChannelState> exempting =
-                channel -> RestoredRooms.withoutRoom(channel, rest -> earlier.exempt(rest, target));
-        ShardSummary summary = readFilesChannels(exempting);
-        plan.recoveries().forEach(change -> change.forEachRemoval(exempting));
-        return summary;
+        return readFilesChannels(channel -> RestoredRooms.withoutRoom(channel, rest -> earlier.exempt(rest, target)));
     }
 
     /**
@@ -160,23 +155,26 @@ final class SourceShard implements AutoCloseable {
         }
     }
 
-    private void add(ShardRuns.Read read) {
-        MessageRun run = read.run();
-        try {
-            if (run.getTimeMs() <= untilMillis) {
-                addWhatRemains(run, afterRemovals.equals(Optional.of(read.file().path())) ? List.of() : removals);
+    private void add(ChunkReader.Chunk chunk) {
+        RemovalTable applying = afterRemovals.equals(Optional.of(chunk.file().path())) ? RemovalTable.NONE : removals;
+        for (MessageRun run : chunk.content().getRunsList()) {
+            try {
+                if (run.getTimeMs() <= untilMillis) {
+                    addWhatRemains(run, applying);
+                }
+            } catch (IOException undecodable) {
+                throw chunk.file().damaged("a message of " + run.getChannel() + " cannot be decoded");
             }
-        } catch (IOException undecodable) {
-            throw read.file().damaged("a message of " + run.getChannel() + " cannot be decoded");
         }
+        listener.accept(chunk.fileBytes());
     }
 
-    private void addWhatRemains(MessageRun run, List<RemovalTable> applying) throws IOException {
+    private void addWhatRemains(MessageRun run, RemovalTable applying) throws IOException {
         byte[] channel = run.getChannel().getBytes(StandardCharsets.UTF_8);
         int start = 0;
         for (int i = 0; i < run.getBodiesCount(); i++) {
             long serial = run.getFirstSerial() + i;
-            boolean inGap = RemovalTable.lastCause(applying, channel, serial) != null;
+            boolean inGap = applying.cause(channel, serial) != null;
             boolean gone = inGap && !earlier.contains(run.getChannel(), serial);
             if (gone && revisions != null) {
                 revisions.add(run, i);
@@ -185,15 +183,29 @@ final class SourceShard implements AutoCloseable {
             if (gone
                     || ttlMillis <= expiredMillis - run.getTimeMs()
                     || (withheld != null && withheld.withholds(run, i, inGap))) {
-                RunSlices.slice(run, start, i, runs::add);
+                addSlice(run, start, i);
                 start = i + 1;
             } else if (ttlMillis <= losses.nowMillis - run.getTimeMs()) {
                 losses.expired.add(run.getChannel(), 1);
             }
         }
-        RunSlices.slice(run, start, run.getBodiesCount(), runs::add);
+        addSlice(run, start, run.getBodiesCount());
         if (start == run.getBodiesCount() && run.getTimeMs() >= unsettledMillis) {
             leftOut.merge(run.getChannel(), run.getFirstSerial() + start - 1, Math::max);
+        }
+    }
+
+    /** Adds the messages from one ordinal up to another, unless there are none. */
+    private void addSlice(MessageRun run, int from, int to) {
+        if (to - from == run.getBodiesCount()) {
+            runs.add(run);
+        } else if (from < to) {
+            runs.add(run.toBuilder()
+                    .setFirstSerial(run.getFirstSerial() + from)
+                    .setFirstSequence(run.getProducer().isEmpty() ? 0 : run.getFirstSequence() + from)
+                    .clearBodies()
+                    .addAllBodies(run.getBodiesList().subList(from, to))
+                    .build());
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.skein.backup.internal;
 
-import dev.skein.backup.model.BackupProgress;
 import dev.skein.backup.internal.format.FileThreads;
+import dev.skein.backup.model.BackupProgress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -29,7 +29,7 @@ final class UncopiedMessages {
             return;
         }
         boolean undone = !shard.hasLaterRemovals();
-        Optional<ShardFile> earlier = shard.settled().or(() -> shard.kept().map(KeptMessages::last));
+        Optional<ShardFile> earlier = shard.settled();
         ShardFile next = shard.files().get(shard.settledFiles());
         boolean withTrimmed = undone && earlier.isPresent();
         ShardSummary floor = withTrimmed ? summary(next) : ShardSummary.getDefaultInstance();

@@ -1,10 +1,10 @@
 package dev.skein.backup.internal;
 
-import dev.skein.backup.model.BackupException;
 import dev.skein.backup.internal.format.BackupDirectory;
 import dev.skein.backup.internal.format.ChannelListReader;
 import dev.skein.backup.internal.format.Increment;
 import dev.skein.backup.internal.format.ShardFile;
+import dev.skein.backup.model.BackupException;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import java.util.HashMap;

@@ -9,7 +9,6 @@ import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -29,14 +28,14 @@ final class WithheldMessages {
 
     /**
      * The gaps cover the erasures that ended before this log time. Pruning keeps it, unlike an increment's time. It is
-     * 0 after a forced recovery, which may have lost the deletions of an erasure.
+     * 0 if the file may lack the deletions of such an erasure.
      */
     private final long coveredMillis;
 
     private final RestoreLosses losses;
 
     /** The removals of the file after the settled one, if some may lie before the restored time. */
-    private final List<RemovalTable> undone;
+    private final RemovalTable undone;
 
     private final Map<String, NavigableSet<Long>> serials = new TreeMap<>();
 
@@ -45,13 +44,13 @@ final class WithheldMessages {
         this.erased = erased;
         this.late = late;
         this.coveredMillis = plan.removals()
-                .filter(file -> !file.followsRecovery())
+                .filter(file -> !plan.mayLackErasures(file))
                 .map(file -> file.record().getTimeMs())
                 .orElse(0L);
         this.losses = losses;
         this.undone = plan.undoesRemovals() && plan.removalsMillis() < untilMillis
-                ? List.of(RemovalTable.of(plan.last()::forEachChannel))
-                : List.of();
+                ? RemovalTable.of(plan.last())
+                : RemovalTable.NONE;
     }
 
     /**
@@ -61,7 +60,7 @@ final class WithheldMessages {
      */
     boolean withholds(MessageRun run, int ordinal, boolean inGap) throws InvalidProtocolBufferException {
         long covered = inGap ? 0 : coveredMillis;
-        if (undone.isEmpty() && !late.removesMessages() && !erased.mayBeErased(run.getTimeMs(), covered)) {
+        if (undone == RemovalTable.NONE && !late.removesMessages() && !erased.mayBeErased(run.getTimeMs(), covered)) {
             return false;
         }
         String channel = run.getChannel();
@@ -77,8 +76,7 @@ final class WithheldMessages {
             return true;
         }
         if (!body.hasChange() && !late.isDeletedAfterwards(channel, serial)) {
-            GapCause cause =
-                    RemovalTable.lastCause(undone, run.getChannelBytes().toByteArray(), serial);
+            GapCause cause = undone.cause(run.getChannelBytes().toByteArray(), serial);
             losses.deletedAtUnknownTime.add(channel, cause == GapCause.GAP_CAUSE_DELETED ? 1 : 0);
             losses.trimmedAtUnknownTime.add(channel, cause == GapCause.GAP_CAUSE_RETENTION ? 1 : 0);
         }

@@ -50,7 +50,10 @@ public final class RestoreOptions {
         return with(copy -> copy.newName = name);
     }
 
-    /** Leaves out messages published after this time. Keys get their values of then; deletions stay in effect. */
+    /**
+     * Leaves out messages published after this time. Keys get their values of then; deletions stay in effect. A time
+     * before the last forced recovery or creation of a namespace needs {@link #withUndoRemovals}.
+     */
     public RestoreOptions withUntil(Instant time) {
         boolean valid = !time.isBefore(Instant.EPOCH) && time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE));
         Checks.check(valid, "until", time, "a time after 1970");
@@ -70,8 +73,9 @@ public final class RestoreOptions {
     }
 
     /**
-     * Together with {@link #withUntil}: ignores the removals that increments after that time record. This brings back
-     * deleted, purged and superseded messages, and the earlier namespace of a reused name. Erased users stay erased.
+     * Together with {@link #withUntil}: restores the history of the last increment before that time, and ignores the
+     * removals that later increments record. This brings back deleted, purged and superseded messages, those that a
+     * forced recovery lost, and the earlier namespace of a reused name. Erased users stay erased.
      */
     public RestoreOptions withUndoRemovals(boolean undone) {
         return with(copy -> copy.undoRemovals = undone);
@@ -112,10 +116,7 @@ public final class RestoreOptions {
         return with(copy -> copy.survivalGoal = goal);
     }
 
-    /**
-     * Whether to add the API keys of the last increment, and those that the cluster lost after the restored time.
-     * Revocations are added in any case.
-     */
+    /** Whether to add the API keys of the restored history. Revocations are added in any case. */
     public RestoreOptions withKeys(boolean included) {
         return with(copy -> copy.keys = included);
     }

@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.skein.client.SkeinException;
 import dev.skein.backup.model.BackupException;
+import dev.skein.client.SkeinException;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
 import dev.skein.proto.backup.v1.Manifest;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The last increment is of version 50, at the time 2,000, after a recovery at 1,000. */
@@ -66,24 +65,6 @@ class ControlHistoryTest {
         node.getControlBuilder().addRecoveriesBuilder().setTimeMs(3_000);
 
         assertDoesNotThrow(() -> check(node.build()));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"50, 2000, false, 0", "50, 0, false, 0", "49, 2500, true, 1", "51, 1999, false, 1", "50, 1, true, 0"})
-    void aRecoveryIsALossIfItsIndexOrItsTimePrecedesTheIncrement(
-            long version, long keptMillis, boolean duringOutage, long losses) {
-        Manifest.Builder next = last.toBuilder().setTimeMs(4_000);
-        next.getControlBuilder()
-                .addRecoveriesBuilder()
-                .setTimeMs(3_000)
-                .setKeptVersion(version)
-                .setKeptUntilMs(keptMillis);
-
-        assertEquals(
-                losses,
-                ControlHistory.losses(
-                                last.toBuilder().setWithoutQuorum(duringOutage).build(), next.build())
-                        .count());
     }
 
     private void check(BeginBackupResponse node) {

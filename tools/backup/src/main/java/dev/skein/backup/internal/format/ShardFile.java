@@ -11,7 +11,6 @@ import dev.skein.proto.replication.v1.ShardRecovery;
 import dev.skein.proto.replication.v1.ShardSummary;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -20,16 +19,14 @@ import java.util.stream.Stream;
  *
  * @param earlierChannels for a file with a delta, once it is {@link #linked}: the last file with a complete list of
  *     channels, and the later ones whose deltas are not empty
- * @param repeatedRuns for a full copy that is read {@link #asIncrement as an increment}
  */
-public record ShardFile(
-        BackupFile path, ShardRecord record, List<ShardFile> earlierChannels, OptionalLong repeatedRuns) {
+public record ShardFile(BackupFile path, ShardRecord record, List<ShardFile> earlierChannels) {
 
     /** Bounds the files that are read for one list of channels. */
     static final int CHANNEL_FILES_MAX = 32;
 
     public ShardFile(BackupFile path, ShardRecord record) {
-        this(path, record, List.of(), OptionalLong.empty());
+        this(path, record, List.of());
     }
 
     /** The files of one shard, oldest first, each with the earlier ones that its channels need. */
@@ -38,11 +35,22 @@ public record ShardFile(
         ShardFile previous = null;
         for (ShardFile file : files) {
             previous = file.hasDelta() && previous != null && previous.isContinuedBy(file.record.getHeader())
-                    ? new ShardFile(file.path, file.record, previous.channelFiles(), OptionalLong.empty())
+                    ? new ShardFile(file.path, file.record, previous.channelFiles())
                     : file;
             linked.add(previous);
         }
         return linked;
+    }
+
+    /** Of the files of one shard, oldest first: the last full copy and those after it, {@link #linked}. */
+    public static List<ShardFile> chain(List<ShardFile> files) {
+        int first = files.size() - 1;
+        for (; !files.get(first).isFull(); first--) {
+            if (first == 0 || !files.get(first).continues(files.get(first - 1))) {
+                throw files.get(first).damaged("it continues a file that the backup lacks");
+            }
+        }
+        return linked(files.subList(first, files.size()));
     }
 
     /** Whether the next file may have a delta: the deltas so far are few, and smaller than their complete list. */
@@ -61,7 +69,7 @@ public record ShardFile(
 
     /** Whether the file needs no earlier one. */
     public boolean isFull() {
-        return record.getHeader().getAfterIndex() == 0 && repeatedRuns.isEmpty();
+        return record.getHeader().getAfterIndex() == 0;
     }
 
     /** The shard's epoch. */
@@ -69,29 +77,16 @@ public record ShardFile(
         return record.getHeader().getEpoch();
     }
 
-    /** Tells namespaces of the same name apart. It is also the shard's first epoch. */
-    public long namespaceEpoch() {
-        return record.getHeader().getNamespaceEpoch();
-    }
-
     /** Whether the shard has had a forced recovery, which may have brought back what had been removed. */
     public boolean followsRecovery() {
-        return epoch() != namespaceEpoch();
+        return epoch() != record.getHeader().getNamespaceEpoch();
     }
 
-    /** When a forced recovery ended an earlier epoch of this shard. Empty if none did, or if it was not recorded. */
-    public OptionalLong endOfEpoch(long earlier) {
-        return recoveriesSince(earlier).stream()
-                .mapToLong(ShardRecovery::getTimeMs)
-                .findFirst();
-    }
-
-    /** The log time up to which the recoveries since an earlier epoch kept it. Empty if that was not recorded. */
-    public OptionalLong keptOfEpoch(long earlier) {
-        OptionalLong kept = recoveriesSince(earlier).stream()
-                .mapToLong(ShardRecovery::getKeptUntilMs)
-                .min();
-        return kept.orElse(0) == 0 ? OptionalLong.empty() : kept;
+    /** Whether a forced recovery is known to have ended an epoch of the shard. Its first is that of its namespace. */
+    public boolean followsEpoch(long earlier) {
+        return earlier != epoch()
+                && (earlier == record.getHeader().getNamespaceEpoch()
+                        || record.getRecoveriesList().stream().anyMatch(each -> each.getEpoch() == earlier));
     }
 
     /** The last recorded forced recovery of this shard; 0 if there is none. */
@@ -106,14 +101,9 @@ public record ShardFile(
         return Math.max(record.getTimeMs(), recoveredMillis());
     }
 
-    /** This full copy without its first runs, which the files before it have too. */
-    public ShardFile asIncrement(long runs) {
-        return new ShardFile(path, record, earlierChannels, OptionalLong.of(runs));
-    }
-
     /** Whether this file begins where another ends. */
     public boolean continues(ShardFile earlier) {
-        return repeatedRuns.isPresent() || earlier.isContinuedBy(record.getHeader());
+        return earlier.isContinuedBy(record.getHeader());
     }
 
     /** Whether a file with this header begins where this one ends. */
@@ -195,11 +185,6 @@ public record ShardFile(
     /** The part of the file that precedes the channels. */
     FileDigest afterIds() {
         return record.hasAfterIds() ? record.getAfterIds() : record.getBeforeChannels();
-    }
-
-    private List<ShardRecovery> recoveriesSince(long epoch) {
-        List<ShardRecovery> all = record.getRecoveriesList();
-        return all.subList(all.stream().map(ShardRecovery::getEpoch).toList().indexOf(epoch) + 1, all.size());
     }
 
     private boolean hasDelta() {

@@ -17,12 +17,10 @@ public final class ShardFileReader implements AutoCloseable {
 
     private final BlockReader blocks;
     private final long end;
-    private long runsToSkip;
 
     ShardFileReader(ShardFile file, Section section) {
         ShardRecord record = file.record();
         blocks = BlockReader.open(file.path(), record.getFile());
-        runsToSkip = file.repeatedRuns().orElse(0);
         FileDigest afterIds = file.afterIds();
         end = switch (section) {
             case RUNS -> record.getBeforeChannels().getBytes();
@@ -47,15 +45,7 @@ public final class ShardFileReader implements AutoCloseable {
     }
 
     public ExportChunk next() {
-        ExportChunk chunk = blocks.read(ExportChunk.parser());
-        int skipped = (int) Math.min(runsToSkip, chunk.getRunsCount());
-        runsToSkip -= skipped;
-        return skipped == 0
-                ? chunk
-                : chunk.toBuilder()
-                        .clearRuns()
-                        .addAllRuns(chunk.getRunsList().subList(skipped, chunk.getRunsCount()))
-                        .build();
+        return blocks.read(ExportChunk.parser());
     }
 
     /** The offset of the next chunk in the file. */

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.backup.BackupVerifier;
 import dev.skein.backup.model.BackupContents;
 import dev.skein.backup.model.BackupException;
 import dev.skein.backup.model.BackupException.Problem;
-import dev.skein.backup.BackupVerifier;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.FileDigest;
 import dev.skein.proto.backup.v1.Keys;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.BackupVerifier;
 import dev.skein.backup.model.BackupContents;
 import dev.skein.backup.model.BackupException;
 import dev.skein.backup.model.BackupException.Problem;
 import dev.skein.backup.model.BackupReport;
-import dev.skein.backup.BackupPruner;
-import dev.skein.backup.BackupVerifier;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
