@@ -186,7 +186,7 @@ class RestoredHistoryIT {
 
     @Test
     void anEarlierHistoryHasItsOwnRoomsSettingsGroupsAndKeysButNoRevokedKey(@TempDir Path data) throws IOException {
-        try (RunningCluster other = aCluster().withRegions("eu").withShards(1).start(data);
+        try (RunningCluster other = aCluster().withRegions("us").withShards(1).start(data);
                 SkeinClient target = connect(other, other.nodes())) {
             RestoreReport report =
                     Backups.of(target).restore(backup, undo(beforeLoss).withKeys(true));
@@ -212,7 +212,8 @@ class RestoredHistoryIT {
         restore("erased-newest", CHAT);
 
         for (String channel : List.of("earlier:zed", "earlier:yan", "newest:zed", "newest:yan")) {
-            assertEquals("DELETED", texts(client, "erased-" + channel), channel);
+            // The history of an erasure also has its delete change, which has no text.
+            assertEquals("DELETED", texts(client, "erased-" + channel).strip(), channel);
         }
     }
 
