@@ -1,7 +1,6 @@
 package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
-import dev.skein.client.backup.Backups;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
 import java.util.List;
@@ -140,11 +139,6 @@ public interface SkeinClient extends AutoCloseable {
 
     /** Deleting and purging messages. */
     Deletions deletions();
-
-    /** Creating and restoring backups. */
-    default Backups backups() {
-        throw new UnsupportedOperationException("backups");
-    }
 
     /** Waiting until deleted data has left the files of every node. */
     Erasure erasure();

@@ -1,13 +1,12 @@
 package dev.skein.cli.backup;
 
+import dev.skein.backup.model.BackupProgress;
 import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
-import dev.skein.client.backup.BackupProgress;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Prints progress on standard error, once a second at first and then ever less often. One thread at a time. */
 final class ProgressLines implements Consumer<BackupProgress> {
@@ -25,10 +24,10 @@ final class ProgressLines implements Consumer<BackupProgress> {
         this.output = output;
     }
 
-    /** Waits for the operation. If it fails part of the way, also prints how to go on. */
-    <T> T await(CompletableFuture<T> operation, String advice) {
+    /** Runs the operation. If it fails part of the way, also prints how to go on. */
+    <T> T run(Supplier<T> operation, String advice) {
         try {
-            return BlockingClient.await(operation);
+            return operation.get();
         } catch (RuntimeException failed) {
             if (begun) {
                 output.note(advice);

@@ -1,13 +1,14 @@
 package dev.skein.cli.backup;
 
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.SurvivalGoal;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.RestoreReport;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import java.time.Clock;
@@ -55,7 +56,7 @@ final class RestoreBackupCommand implements Runnable {
 
     @Option(
             names = "--undo-removals",
-            description = "With --until: bring back what was deleted, purged or trimmed after TIME.")
+            description = "With --until: bring back what was deleted, trimmed or lost in a recovery after TIME.")
     private boolean undoRemovals;
 
     @Option(names = "--shards", paramLabel = "N", description = "1 to 1024. Default: as in the backup.")
@@ -82,7 +83,7 @@ final class RestoreBackupCommand implements Runnable {
             description = "ZONE or REGION. Default: as in the backup, if possible.")
     private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
 
-    @Option(names = "--keys", description = "Also add the API keys of the last increment, and any lost after --until.")
+    @Option(names = "--keys", description = "Also add the API keys of the restored history.")
     private boolean keys;
 
     @Mixin
@@ -99,8 +100,8 @@ final class RestoreBackupCommand implements Runnable {
                     output,
                     location.use(
                             output,
-                            directory -> progress.await(client.backups().restore(directory, options), advice),
-                            store -> progress.await(client.backups().restore(store, options), advice)));
+                            directory -> progress.run(() -> Backups.of(client).restore(directory, options), advice),
+                            store -> progress.run(() -> Backups.of(client).restore(store, options), advice)));
         }
     }
 

@@ -29,7 +29,7 @@ public final class OperatorCalls {
     private final EncodedCalls calls;
 
     public OperatorCalls(SkeinClient client) {
-        this.calls = ((RunningClient) client).encodedCalls();
+        this.calls = RunningClient.encodedCalls(client);
     }
 
     /** Waits for the response of a unary method that is safe to repeat. */

@@ -34,10 +34,8 @@ import dev.skein.client.SummaryOptions;
 import dev.skein.client.Unread;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
-import dev.skein.client.backup.Backups;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
-import dev.skein.client.internal.backup.RunningBackups;
 import dev.skein.client.internal.consumer.WorkerContext;
 import dev.skein.client.internal.consumer.Workers;
 import dev.skein.client.internal.core.AttachMachine;
@@ -441,9 +439,10 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         return new AdminRequests(requests, callbacks, settings.requestTimeout(), Optional.of(endpoint));
     }
 
-    /** For the CLI, which builds and reads the protos of operator calls itself. */
-    public EncodedCalls encodedCalls() {
-        return new EncodedCalls(adminCalls());
+    /** For the CLI and backups, which build and read their protos themselves. */
+    public static EncodedCalls encodedCalls(SkeinClient client) {
+        Checks.check(client instanceof RunningClient, "client", client, "one from SkeinClient.builder()");
+        return new EncodedCalls(((RunningClient) client).adminCalls());
     }
 
     @Override
@@ -459,11 +458,6 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Deletions deletions() {
         return new DeletionRequests(adminCalls());
-    }
-
-    @Override
-    public Backups backups() {
-        return new RunningBackups(adminCalls());
     }
 
     private AdminCalls adminCalls() {

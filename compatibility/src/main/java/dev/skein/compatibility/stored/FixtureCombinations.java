@@ -2,13 +2,14 @@ package dev.skein.compatibility.stored;
 
 import static dev.skein.core.testing.Eventually.eventually;
 
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Webhook;
@@ -70,18 +71,16 @@ record FixtureCombinations(Fixture fixture, FixtureCluster cluster, SkeinClient 
         groups.publish(tag + ":jobs.a", FixtureGroups.FAILS, "done");
         groups.publish(tag + ":jobs.b", "done");
         groups.consume(GroupSpec.of(tag + RESTORED, tag + ":jobs.*").unordered(), List.of(1L, 1L, 0L));
-        client.backups()
-                .create(fixture.groupBackup(), BackupOptions.defaults().withNamespace(tag))
-                .join();
+        Backups.of(client)
+                .create(fixture.groupBackup(), BackupOptions.defaults().withNamespace(tag));
         cluster.first()
                 .admin()
                 .deleteNamespace(
                         DeleteNamespaceRequest.newBuilder().setName(tag).build());
-        client.backups()
+        Backups.of(client)
                 .restore(
                         fixture.groupBackup(),
-                        RestoreOptions.defaults().withNamespace(tag).withNewName(COMBINED + tag))
-                .join();
+                        RestoreOptions.defaults().withNamespace(tag).withNewName(COMBINED + tag));
         awaitNamespace(COMBINED + tag);
         groups.awaitLag(tag + RESTORED, List.of(1L, 0L, 0L));
     }

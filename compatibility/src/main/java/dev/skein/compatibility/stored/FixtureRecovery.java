@@ -2,11 +2,12 @@ package dev.skein.compatibility.stored;
 
 import static dev.skein.core.testing.Eventually.eventually;
 
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.backup.BackupOptions;
 import dev.skein.proto.admin.v1.RecoverRequest;
 import dev.skein.proto.admin.v1.RecoveryGrpc;
 import java.io.IOException;
@@ -74,6 +75,6 @@ final class FixtureRecovery {
 
     private static void backUp(SkeinClient client, Fixture fixture) {
         BackupOptions options = BackupOptions.defaults().withNamespace(NAMESPACE);
-        eventually(() -> client.backups().create(fixture.backup(), options).join());
+        eventually(() -> Backups.of(client).create(fixture.backup(), options));
     }
 }

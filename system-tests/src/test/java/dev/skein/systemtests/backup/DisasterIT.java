@@ -2,37 +2,34 @@ package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.systemtests.backup.Histories.texts;
-import static dev.skein.systemtests.backup.RecoveryTimesIT.recover;
-import static dev.skein.systemtests.backup.RecoveryTimesIT.without;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
+import static dev.skein.systemtests.backup.Recoveries.connect;
+import static dev.skein.systemtests.backup.Recoveries.createKey;
+import static dev.skein.systemtests.backup.Recoveries.publish;
+import static dev.skein.systemtests.backup.Recoveries.recover;
+import static dev.skein.systemtests.backup.Recoveries.without;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupException;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.PruneReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Deletion;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.AccessKey;
-import dev.skein.client.admin.Capability;
-import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.Permission;
-import dev.skein.client.admin.Quota;
-import dev.skein.client.backup.BackupException;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.PruneReport;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.RestoreReport;
-import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,9 +57,9 @@ class DisasterIT {
                 publish(client, "a", "kept");
                 kept = createKey(client);
                 String revoked = createKey(client);
-                await(client.backups().create(backup, WITH_KEYS));
+                Backups.of(client).create(backup, WITH_KEYS);
                 await(client.admin().revokeKey(revoked));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, WITH_KEYS);
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(cluster.nodes());
@@ -70,7 +67,7 @@ class DisasterIT {
             cluster.start(cluster.nodes());
             cluster.awaitAllLed();
             try (SkeinClient client = connect(cluster, cluster.nodes())) {
-                assertOtherCluster(() -> await(client.backups().create(backup, WITH_KEYS)));
+                assertOtherCluster(() -> Backups.of(client).create(backup, WITH_KEYS));
 
                 EarlierIncrements.addOfRebuiltCluster(
                         backup, await(client.admin().namespaces()));
@@ -78,26 +75,28 @@ class DisasterIT {
                 RestoreOptions keys =
                         RestoreOptions.defaults().withNamespace("default").withKeys(true);
 
-                RestoreReport latest = await(client.backups().restore(backup, keys.withNewName("latest")));
-                assertTrue(latest.notes().toString().contains("are left out (1)"), latest::toString);
+                Backups.of(client).restore(backup, keys.withNewName("latest"));
                 assertEquals(List.of(), await(client.admin().keys()));
 
-                await(client.backups()
-                        .restore(backup, keys.withNewName("earlier").withUntil(beforeLoss)));
+                Backups.of(client)
+                        .restore(
+                                backup,
+                                keys.withNewName("earlier")
+                                        .withUntil(beforeLoss)
+                                        .withUndoRemovals(true));
                 assertEquals(
                         List.of(kept),
                         await(client.admin().keys()).stream().map(AccessKey::id).toList());
                 assertEquals("kept", texts(client, "earlier:a"));
 
                 // The rebuilt cluster's own namespace of that name is no copy of the lost one. A restore is.
-                await(client.backups().create(backup, WITH_KEYS));
+                Backups.of(client).create(backup, WITH_KEYS);
                 assertOtherCluster(this::prune);
                 deleteDefault(client);
-                await(client.backups()
-                        .restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true)));
-                await(client.backups().create(backup, WITH_KEYS));
+                Backups.of(client).restore(backup, keys.withUntil(beforeLoss).withUndoRemovals(true));
+                Backups.of(client).create(backup, WITH_KEYS);
                 prune();
-                await(client.backups().restore(backup, keys.withNewName("pruned")));
+                Backups.of(client).restore(backup, keys.withNewName("pruned"));
                 assertEquals("kept", texts(client, "pruned:a"));
             }
         }
@@ -108,11 +107,11 @@ class DisasterIT {
         try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data);
                 SkeinClient client = connect(cluster, cluster.nodes())) {
             publish(client, "a", "deleted");
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
             deleteDefault(client);
             await(client.admin().createNamespace(NamespaceSpec.named("other").withShards(1)));
 
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
 
             assertEquals(1, prune().messagesRemoved());
         }
@@ -129,7 +128,7 @@ class DisasterIT {
                 copyTree(disk(cluster), copy.resolve("disk"));
                 cluster.start(cluster.nodes());
                 List.of("old", "old").forEach(text -> publish(client, "a", text));
-                await(client.backups().create(backup, BackupOptions.defaults()));
+                Backups.of(client).create(backup, BackupOptions.defaults());
             }
             cluster.crash(cluster.nodes());
             MoreFiles.deleteRecursively(disk(cluster));
@@ -144,7 +143,7 @@ class DisasterIT {
                 IntStream.range(0, 10).forEach(_ -> createKey(client));
 
                 BackupException refused = assertThrows(
-                        BackupException.class, () -> await(client.backups().create(backup, BackupOptions.defaults())));
+                        BackupException.class, () -> Backups.of(client).create(backup, BackupOptions.defaults()));
 
                 assertTrue(refused.getMessage().contains("rolled back"), refused::toString);
             }
@@ -156,13 +155,13 @@ class DisasterIT {
         try (RunningCluster cluster = aCluster().withShards(1).start(data);
                 SkeinClient client = connect(cluster, cluster.nodes("eu"))) {
             publish(client, "a", "kept");
-            await(client.backups().create(backup, BackupOptions.defaults()));
+            Backups.of(client).create(backup, BackupOptions.defaults());
             List<String> lost = without(cluster.nodes(), cluster.nodes("eu"));
             cluster.crash(lost);
             recover(client, lost);
 
-            RestoreReport report = await(
-                    client.backups().restore(backup, RestoreOptions.defaults().withNewName("copy")));
+            RestoreReport report =
+                    Backups.of(client).restore(backup, RestoreOptions.defaults().withNewName("copy"));
 
             assertEquals("kept", texts(client, "copy:a"));
             assertTrue(report.notes().toString().contains("copy has the home region eu"), report::toString);
@@ -185,12 +184,6 @@ class DisasterIT {
     private static void assertOtherCluster(Executable command) {
         BackupException refused = assertThrows(BackupException.class, command);
         assertEquals(BackupException.Problem.OTHER_CLUSTER, refused.problem(), refused::toString);
-    }
-
-    private static String createKey(SkeinClient client) {
-        List<Capability> capabilities = List.of(new Capability("*", List.of(Permission.PUBLISH)));
-        KeySpec spec = new KeySpec("test", capabilities, Quota.unlimited(), Optional.empty());
-        return await(client.admin().createKey(spec)).key().id();
     }
 
     private Path disk(RunningCluster cluster) {

@@ -3,13 +3,20 @@ package dev.skein.systemtests.backup;
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.texts;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.connect;
-import static dev.skein.systemtests.backup.RestoreAfterRecoveryIT.publish;
+import static dev.skein.systemtests.backup.Recoveries.connect;
+import static dev.skein.systemtests.backup.Recoveries.publish;
+import static dev.skein.systemtests.backup.Recoveries.recover;
+import static dev.skein.systemtests.backup.Recoveries.specOf;
+import static dev.skein.systemtests.backup.Recoveries.without;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.BackupPruner;
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
@@ -20,9 +27,6 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.proto.admin.v1.RecoverResponse;
@@ -30,7 +34,6 @@ import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -66,22 +69,23 @@ class RecoveryTimesIT {
             cluster.crash(survivors);
             try (SkeinClient client = connect(cluster, lost)) {
                 restrict(client);
-                await(client.backups().create(backup, ROOMS.withAllowStale(true)));
+                Backups.of(client).create(backup, ROOMS.withAllowStale(true));
             }
             Instant beforeLoss = SingleNodeBackups.moment();
             cluster.crash(lost);
             cluster.start(survivors);
             try (SkeinClient client = connect(cluster, survivors)) {
                 SkeinException stale = assertThrows(
-                        SkeinException.class, () -> await(client.backups().create(backup, ROOMS)));
+                        SkeinException.class, () -> Backups.of(client).create(backup, ROOMS));
                 assertEquals(Reason.READ_NOT_CONFIRMED, stale.reason(), stale::toString);
 
                 RecoverResponse report = recover(client, lost);
                 Instant afterRecovery = SingleNodeBackups.moment();
-                await(client.backups().create(backup, ROOMS));
+                Backups.of(client).create(backup, ROOMS);
 
                 assertTrue(report.getShardsList().stream()
                         .noneMatch(shard -> shard.getNamespace().equals("rooms")));
+                assertThrows(SkeinException.class, () -> restore(client, "refused", until(beforeLoss)));
                 assertRestricted(client, beforeLoss);
                 assertEquals(
                         OPEN, restore(client, "later", until(afterRecovery)).edge());
@@ -107,9 +111,9 @@ class RecoveryTimesIT {
                     .followRoutes(false)
                     .build()) {
                 publish(client, "rooms:a", "lost");
-                await(client.backups().create(backup, BackupOptions.defaults()));
                 restrict(client);
-                await(client.backups().create(backup, BackupOptions.defaults().withProgress(_ -> {
+                Backups.of(client).create(backup, BackupOptions.defaults());
+                Backups.of(client).create(backup, BackupOptions.defaults().withProgress(_ -> {
                     if (beforeLoss.compareAndSet(null, SingleNodeBackups.moment())) {
                         cluster.crash(lost);
                         cluster.start(survivor);
@@ -117,7 +121,7 @@ class RecoveryTimesIT {
                             recover(operator, lost);
                         }
                     }
-                })));
+                }));
             }
             try (SkeinClient client = connect(cluster, survivor)) {
                 checkBothHistories(client, beforeLoss.get());
@@ -127,21 +131,21 @@ class RecoveryTimesIT {
 
     private void checkBothHistories(SkeinClient client, Instant beforeLoss) {
         Instant afterRecovery = SingleNodeBackups.moment();
-        await(client.backups().create(backup, BackupOptions.defaults()));
+        Backups.of(client).create(backup, BackupOptions.defaults());
 
         assertRestricted(client, beforeLoss);
-        restore(client, "undone", until(beforeLoss).withUndoRemovals(true));
         assertEquals(OPEN, restore(client, "later", until(afterRecovery)).edge());
         assertEquals("private lost", texts(client, "earlier:a"));
-        assertEquals("private lost", texts(client, "undone:a"));
         assertEquals("private", texts(client, "later:a"));
 
         BackupPruner.prune(backup, beforeLoss, _ -> {});
-        restore(client, "pruned", until(beforeLoss));
+        restore(client, "pruned", until(beforeLoss).withUndoRemovals(true));
         assertEquals("private lost", texts(client, "pruned:a"));
 
         BackupPruner.prune(backup, afterRecovery, _ -> {});
-        SkeinException pruned = assertThrows(SkeinException.class, () -> restore(client, "gone", until(beforeLoss)));
+        SkeinException pruned = assertThrows(
+                SkeinException.class,
+                () -> restore(client, "gone", until(beforeLoss).withUndoRemovals(true)));
         assertTrue(pruned.toString().contains("because the backup was pruned"), pruned::toString);
     }
 
@@ -170,7 +174,7 @@ class RecoveryTimesIT {
     }
 
     private void assertRestricted(SkeinClient client, Instant beforeLoss) {
-        NamespaceSpec spec = restore(client, "earlier", until(beforeLoss));
+        NamespaceSpec spec = restore(client, "earlier", until(beforeLoss).withUndoRemovals(true));
 
         assertEquals(CLOSED, spec.edge());
         assertEquals(Retention.unlimited(), spec.retention());
@@ -184,32 +188,14 @@ class RecoveryTimesIT {
     }
 
     private NamespaceSpec restore(SkeinClient client, String name, RestoreOptions options) {
-        await(client.backups().restore(backup, options.withNewName(name)));
+        Backups.of(client).restore(backup, options.withNewName(name));
         return specOf(client, name);
     }
 
-    static NamespaceSpec specOf(SkeinClient client, String name) {
-        return await(client.admin().namespaces()).stream()
-                .map(Namespace::spec)
-                .filter(spec -> spec.name().equals(name))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    static RecoverResponse recover(SkeinClient client, List<String> lost) {
-        AtomicReference<RecoverResponse> report = new AtomicReference<>();
-        eventually(Duration.ofMinutes(2), () -> report.set(await(ForcedRecovery.start(client, lost))));
-        return report.get();
-    }
-
-    static List<String> voters(ClusterStatus.Shard group) {
+    private static List<String> voters(ClusterStatus.Shard group) {
         return group.replicas().stream()
                 .filter(ClusterStatus.Replica::voter)
                 .map(ClusterStatus.Replica::node)
                 .toList();
-    }
-
-    static List<String> without(List<String> nodes, List<String> others) {
-        return nodes.stream().filter(node -> !others.contains(node)).toList();
     }
 }

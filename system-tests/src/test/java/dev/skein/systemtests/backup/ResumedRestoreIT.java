@@ -5,19 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.RestoreReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** A restore that is interrupted, and run again later. */
@@ -95,15 +93,14 @@ class ResumedRestoreIT extends SingleNodeBackups {
     }
 
     private void interrupt(RestoreOptions options) {
-        CompletableFuture<RestoreReport> restore = client.backups().restore(backup, options.withProgress(progress -> {
+        RestoreOptions failing = options.withProgress(progress -> {
             if (progress.messages() >= 10) {
                 throw new IllegalStateException("interrupted");
             }
-        }));
+        });
         assertEquals(
                 "interrupted",
-                assertThrows(CompletionException.class, restore::join)
-                        .getCause()
+                assertThrows(IllegalStateException.class, () -> restore(failing))
                         .getMessage());
     }
 }

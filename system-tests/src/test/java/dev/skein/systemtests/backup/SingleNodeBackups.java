@@ -5,6 +5,11 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
+import dev.skein.backup.model.RestoreOptions;
+import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Change;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.FoldedQuery;
@@ -15,10 +20,6 @@ import dev.skein.client.Receipt;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.BackupReport;
-import dev.skein.client.backup.RestoreOptions;
-import dev.skein.client.backup.RestoreReport;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,12 +103,13 @@ abstract class SingleNodeBackups {
     }
 
     BackupReport.Namespace create(String namespace) {
-        return await(client.backups().create(backup, BackupOptions.defaults().withNamespace(namespace)))
+        return Backups.of(client)
+                .create(backup, BackupOptions.defaults().withNamespace(namespace))
                 .namespaces()
                 .get(0);
     }
 
     RestoreReport restore(RestoreOptions options) {
-        return await(client.backups().restore(backup, options));
+        return Backups.of(client).restore(backup, options);
     }
 }

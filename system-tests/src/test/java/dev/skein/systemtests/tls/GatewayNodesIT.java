@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.backup.Backups;
+import dev.skein.backup.model.BackupOptions;
+import dev.skein.backup.model.BackupReport;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.ClientTls;
 import dev.skein.client.ConnectionEvent;
@@ -28,8 +31,6 @@ import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
-import dev.skein.client.backup.BackupOptions;
-import dev.skein.client.backup.BackupReport;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
@@ -183,9 +184,7 @@ class GatewayNodesIT {
             root.publish("large", OutgoingMessage.of(new byte[60_000])).join();
         }
 
-        BackupReport report = root.backups()
-                .create(directory.resolve("backup"), BackupOptions.defaults())
-                .join();
+        BackupReport report = Backups.of(root).create(directory.resolve("backup"), BackupOptions.defaults());
 
         assertTrue(report.namespaces().get(0).messageBytes() >= 20 * 60_000, report::toString);
     }

@@ -8,6 +8,7 @@ import dev.skein.proto.admin.v1.StatusResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayInputStream;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Unary calls in their wire encoding, with the client's connections, credentials and retries. The client's jar
+ * Calls in their wire encoding, with the client's connections, credentials and retries. The client's jar
  * relocates its protos, so another module can exchange only bytes with it. Every call must be safe to repeat.
  */
 public final class EncodedCalls {
@@ -42,6 +43,11 @@ public final class EncodedCalls {
         this.calls = calls;
     }
 
+    /** The client's request timeout. */
+    public Duration timeout() {
+        return calls.timeout();
+    }
+
     /** Calls a method by its full gRPC name. The future fails with a {@code SkeinException}. */
     public CompletableFuture<byte[]> send(String method, byte[] request) {
         return calls.send(true, (channel, millis, response) -> start(channel, method, request, millis, response));
@@ -60,6 +66,21 @@ public final class EncodedCalls {
         });
     }
 
+    /**
+     * The same for a large request, which on a slow link would never fit the usual few seconds. Each attempt gets the
+     * whole {@link #timeout}.
+     *
+     * @param retryFor how long failed attempts are repeated
+     */
+    public CompletableFuture<byte[]> sendLarge(String method, byte[] request, Duration retryFor) {
+        return calls.requests().send(retryFor, true, (channel, _, response) -> start(channel, method, request, timeout().toMillis(), response));
+    }
+
+    /** Opens a stream of responses, without a deadline. It is retried until its first response. */
+    public EncodedStream stream(String method, byte[] request, Duration retryFor) {
+        return new EncodedStream(calls.requests(), method(method, MethodType.SERVER_STREAMING), request, retryFor);
+    }
+
     /** Translates an encoded {@code StatusResponse}. */
     public static ClusterStatus status(byte[] response) {
         try {
@@ -71,12 +92,12 @@ public final class EncodedCalls {
 
     private static void start(
             Channel channel, String method, byte[] request, long millis, StreamObserver<byte[]> response) {
-        MethodDescriptor<byte[], byte[]> unary = MethodDescriptor.newBuilder(BYTES, BYTES)
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName(method)
-                .build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
-        ClientCalls.asyncUnaryCall(channel.newCall(unary, options), request, response);
+        ClientCalls.asyncUnaryCall(channel.newCall(method(method, MethodType.UNARY), options), request, response);
+    }
+
+    private static MethodDescriptor<byte[], byte[]> method(String name, MethodType type) {
+        return MethodDescriptor.newBuilder(BYTES, BYTES).setFullMethodName(name).setType(type).build();
     }
 
     private record Probe(Runnable slowCall, StreamObserver<byte[]> response) implements StreamObserver<StatusResponse> {
