@@ -2472,8 +2472,8 @@ components:
           format: int32
         skein_summaries:
           $ref: '#/components/schemas/SummaryRequest'
-          description: Asks for publications with `skein_summary`. Ignored below feature
-            level 8, and in a namespace without `changes`.
+          description: Asks for publications with `skein_summary`. Ignored in a namespace
+            without `changes`.
     FilterNode:
       type: object
       description: A filter of tags, which is not offered.

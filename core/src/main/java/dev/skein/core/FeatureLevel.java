@@ -36,6 +36,9 @@ public final class FeatureLevel {
     /** Access rules that belong to the cluster, and bounded state in every namespace with changes. */
     public static final int SAFE_DEFAULTS = 9;
 
+    /** The lowest level at which a node serves clients. Below it, a node only replays and helps to raise the level. */
+    public static final int SERVED = IDENTITY;
+
     /** The highest level that this build supports. */
     public static final int SUPPORTED = SAFE_DEFAULTS;
 

@@ -5,8 +5,10 @@ import dev.skein.core.NodeId;
 import dev.skein.core.SoftwareVersion;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.RoutingGrpc;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.router.RouterNode;
@@ -245,8 +247,7 @@ public final class SkeinServer implements AutoCloseable {
 
             failed.thenRun(bootstrap::cancel);
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
-                log.warn("serving before all configured namespaces exist; check with skein status that the control"
-                        + " group has a leader");
+                warnOfIncompleteStart(replication.control());
             }
             phases.end("namespaces");
             // Loading their classes overlaps the elections.
@@ -344,6 +345,15 @@ public final class SkeinServer implements AutoCloseable {
     /** Stops without handing anything over: for tests of failures. */
     public void closeAtOnce() {
         cleanup.close();
+    }
+
+    private static void warnOfIncompleteStart(ControlState state) {
+        if (state.getVersion() > 0 && !FeatureGate.serves(state)) {
+            log.warn("not ready: {}", FeatureGate.notServing(state).getText());
+        } else {
+            log.warn("serving before all configured namespaces exist; check with skein status that the control"
+                    + " group has a leader");
+        }
     }
 
     private NodeContext context(TimeSource time, PeerDirectory directory, NodeTransport transport) {

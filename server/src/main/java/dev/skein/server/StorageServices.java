@@ -15,7 +15,6 @@ import dev.skein.server.admin.NamespaceSize;
 import dev.skein.server.admin.ProgressService;
 import dev.skein.server.admin.RecoveryService;
 import dev.skein.server.admin.RemoteDrain;
-import dev.skein.server.admin.ReplicaGrowth;
 import dev.skein.server.admin.RevocationHold;
 import dev.skein.server.admin.Revoker;
 import dev.skein.server.admin.TopologyService;
@@ -148,7 +147,6 @@ final class StorageServices implements RoleServices {
         StandardParts.start(node);
         shared.audit().start();
         shared.house().every(AuditLog.MAINTAIN_MILLIS, shared.audit()::maintain);
-        shared.house().every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(node, shared.control()));
         shared.house()
                 .every(
                         HomeLoop.SURVEY_MILLIS,

@@ -35,7 +35,6 @@ import dev.skein.proto.admin.v1.ReadAuditRequest;
 import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
 import dev.skein.proto.admin.v1.RevokeKeyRequest;
-import dev.skein.proto.admin.v1.UpdateGroupRequest;
 import dev.skein.proto.admin.v1.UpdateWebhookRequest;
 import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.client.v1.ChannelMessages;
@@ -155,43 +154,6 @@ class ConsumeRpcIT {
                 1, groups.skipMessage(request.setChannel("chat:skip.a").build()).getMessages());
         eventually(() -> assertEquals(0, describe("skip").getTotal().getMessages()));
         worker.cancel();
-    }
-
-    @Test
-    void atFeatureLevelSixOnlyAWebhookCanBeUpdated(@TempDir Path other) {
-        List<SkeinServer> old = new TestNodes(other, "[{name: chat, shards: 1}]", "us")
-                .withUniqueNames()
-                .withNodeOptions("  featureLevelMax: 6\n  webhooks: {allow: [\"" + HOOK + "\"]}\n")
-                .startAll();
-        try {
-            var stub = GroupsGrpc.newBlockingStub(connect(old.get(0), ROOT));
-            var create = CreateGroupRequest.newBuilder()
-                    .setStart(EARLIEST)
-                    .setSpec(GroupSpec.newBuilder()
-                            .setName("g")
-                            .setChannels("chat:*")
-                            .setWebhook(WebhookSpec.newBuilder().setUrl(HOOK)));
-            eventually(() -> assertTrue(stub.createGroup(create.build()).hasSpec()));
-            var update = UpdateWebhookRequest.newBuilder()
-                    .setName("g")
-                    .setWebhook(WebhookSpec.newBuilder().setConcurrency(9));
-            assertEquals(
-                    9, stub.updateWebhook(update.build()).getSpec().getWebhook().getConcurrency());
-
-            Reason tooLow = Reason.REASON_FEATURE_LEVEL_TOO_LOW;
-            refused(
-                    tooLow,
-                    () -> stub.updateGroup(
-                            UpdateGroupRequest.newBuilder().setName("g").build()));
-            refused(
-                    tooLow,
-                    () -> stub.retryMessages(
-                            FailingMessagesRequest.newBuilder().setName("g").build()));
-            create.getSpecBuilder().setName("h").setChannels("chat:a/*");
-            refused(tooLow, () -> stub.createGroup(create.build()));
-        } finally {
-            TestNodes.stopAll(old);
-        }
     }
 
     @Test
@@ -410,29 +372,6 @@ class ConsumeRpcIT {
                         .send(ConsumeRequest.newBuilder().setSettle(tooLate))
                         .endReason());
         assertEquals(Reason.REASON_NOT_FOUND, unknown.endReason());
-    }
-
-    @Test
-    void belowFeatureLevelSixGroupsAreRefused(@TempDir Path other) {
-        List<SkeinServer> old = new TestNodes(other, "[{name: chat, shards: 1}]", "us")
-                .withUniqueNames()
-                .withNodeOptions("  featureLevelMax: 5\n")
-                .startAll();
-        try {
-            ManagedChannel channel = connect(old.get(0), ROOT);
-            CreateGroupRequest request = CreateGroupRequest.newBuilder()
-                    .setSpec(GroupSpec.newBuilder().setName("g").setChannels("chat:*"))
-                    .build();
-
-            eventually(() -> refused(
-                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                    () -> GroupsGrpc.newBlockingStub(channel).createGroup(request)));
-            assertEquals(
-                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                    new ScriptedWorker(channel).join("g", "", 1).endReason());
-        } finally {
-            TestNodes.stopAll(old);
-        }
     }
 
     @Test

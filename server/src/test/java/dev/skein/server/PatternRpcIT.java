@@ -216,23 +216,6 @@ class PatternRpcIT {
     }
 
     @Test
-    void isRefusedBelowItsFeatureLevel(@TempDir Path other) {
-        List<SkeinServer> held = new TestNodes(other, "[{name: default, shards: 1}]", "us")
-                .withUniqueNames()
-                .withNodeOptions("  featureLevelMax: 5\n")
-                .startAll();
-        servers.addAll(held);
-        try {
-            eventually(
-                    "it is refused",
-                    () -> end(GATEWAY + 1, ROOT, pattern("default:*")) == Reason.REASON_FEATURE_LEVEL_TOO_LOW);
-        } finally {
-            servers.removeAll(held);
-            TestNodes.stopAll(held);
-        }
-    }
-
-    @Test
     @Order(Integer.MAX_VALUE)
     void aGatewayContinuesFromAnotherRegionWhenItsOwnReplicaIsLost() {
         Stream stream = started(GATEWAY, ROOT, pattern("default:failover*"));

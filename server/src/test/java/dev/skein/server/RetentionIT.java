@@ -2,17 +2,14 @@ package dev.skein.server;
 
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
-import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,28 +38,15 @@ class RetentionIT {
     }
 
     @Test
-    void afterTheUpgradeAQuietNamespaceIsTrimmedAndItsChannelsAreForgotten() {
+    void aQuietNamespaceIsTrimmedAndItsChannelsAreForgotten() {
         TestNodes recipe = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap");
         Retention.Builder forgetting = Retention.newBuilder().setAgeMs(1).setForgetChannelsAfterMs(1);
-        nodes = recipe.withNodeOptions(EDGE + "  featureLevelMax: 1\n").startAll();
+        nodes = recipe.withNodeOptions(EDGE).startAll();
         try (EdgeClient client = client()) {
             for (int i = 0; i < 20; i++) {
                 publish(client, "room");
             }
-        }
-        StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, () -> alter(forgetting));
-        assertTrue(refused.getMessage().contains("2 for forgetting idle channels"), refused::getMessage);
-        refused = assertThrows(
-                StatusRuntimeException.class,
-                () -> alter(AlterNamespaceRequest.newBuilder().setPayload(PayloadFormat.PAYLOAD_FORMAT_JSON)));
-        assertTrue(refused.getMessage().contains("3 for the namespace option payload"), refused::getMessage);
-        refused = assertThrows(
-                StatusRuntimeException.class, () -> alter(Retention.newBuilder().setLatestPerKey(true)));
-        assertTrue(refused.getMessage().contains("4 for retention by key"), refused::getMessage);
-        stop();
 
-        nodes = recipe.withNodeOptions(EDGE).startAll();
-        try (EdgeClient client = client()) {
             alter(Retention.newBuilder().setMessagesPerChannel(1));
             eventually(
                     "one message is left",

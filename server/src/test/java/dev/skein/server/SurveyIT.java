@@ -46,7 +46,7 @@ class SurveyIT {
         servers = TestNodes.startAll(
                 REGIONS.stream().map(region -> nodes.text(region).replace("  timing: lan\n", "")));
         servers.forEach(server -> eventually(
-                "the feature level is raised", () -> gauge(server, "feature_level.cluster") >= FeatureLevel.ELASTIC));
+                "the feature level is raised", () -> gauge(server, "feature_level.cluster") >= FeatureLevel.SERVED));
     }
 
     @AfterAll

@@ -155,12 +155,7 @@ public final class GroupsCommand implements Runnable {
         GroupUpdate settings = noDeadLetter ? given.withoutDeadLetters() : given;
         GroupUpdate update = webhook.isGiven() ? settings.withWebhook(webhook.webhook()) : settings;
         Checks.check(!update.equals(GroupUpdate.none()), "options", "none given", "a setting to change");
-        // A webhook's own settings can be changed before feature level 7 too.
-        Group group = call(
-                cluster,
-                groups -> settings.equals(GroupUpdate.none())
-                        ? groups.updateWebhook(name, update.webhook().orElseThrow())
-                        : groups.update(name, update));
+        Group group = call(cluster, groups -> groups.update(name, update));
         cluster.output().print(GroupFormat.json(group, false), "updated group " + name);
     }
 

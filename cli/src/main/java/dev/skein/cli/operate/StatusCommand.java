@@ -71,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
     private static void print(Output output, ClusterStatus status) {
         output.line("cluster " + status.clusterName() + " (" + status.clusterId() + "), reported by "
                 + status.answeredBy());
-        output.line(featureLevel(status));
+        output.line(StatusFindings.featureLevel(status));
         StatusFindings.outages(status).forEach(outage -> output.line("UNAVAILABLE: " + outage));
         status.warnings().forEach(warning -> output.line("WARNING: " + warning));
         output.line("");
@@ -97,17 +97,6 @@ public final class StatusCommand implements Callable<Integer> {
                 fences(namespace).forEach(output::line);
             }
         }
-    }
-
-    private static String featureLevel(ClusterStatus status) {
-        int level = status.featureLevel();
-        boolean wanted = status.nodes().stream().anyMatch(node -> node.featureLevel() > level);
-        String behind = status.nodes().stream()
-                .filter(node -> node.featureLevel() == level)
-                .map(ClusterStatus.Node::node)
-                .collect(Collectors.joining(", "));
-        String why = behind.isEmpty() ? "; rises once every node is reachable" : "; held back by " + behind;
-        return "feature level " + level + (wanted ? why : "");
     }
 
     private static Output.Table nodes(ClusterStatus status) {

@@ -10,11 +10,37 @@ final class StatusFindings {
 
     private StatusFindings() {}
 
+    /** The cluster's level and, if it is too low or some node supports a higher one, the nodes that hold it back. */
+    static String featureLevel(ClusterStatus status) {
+        int level = status.featureLevel();
+        if (level >= FeatureLevel.SERVED && status.nodes().stream().noneMatch(node -> node.featureLevel() > level)) {
+            return "feature level " + level;
+        }
+        int next = Math.max(level + 1, FeatureLevel.SERVED);
+        List<String> behind = status.nodes().stream()
+                .filter(node -> node.featureLevel() > 0)
+                .filter(node -> node.featureLevel() < next
+                        || !node.state().equals("alive")
+                        || !node.quarantined().isEmpty())
+                .map(ClusterStatus.Node::node)
+                .toList();
+        return "feature level " + level
+                + (behind.isEmpty()
+                        ? "; rises once every node is reachable"
+                        : "; held back by " + String.join(", ", behind));
+    }
+
     /** What makes requests fail now. */
     static List<String> outages(ClusterStatus status) {
         List<String> findings = new ArrayList<>();
         if (status.control().leader().isEmpty()) {
             findings.add("the control group has no leader; start or reconnect a majority of its voters");
+        }
+        // Nodes of earlier releases serve at any level.
+        if (status.featureLevel() < FeatureLevel.SERVED
+                && status.nodes().stream().anyMatch(node -> node.featureLevel() > FeatureLevel.SERVED)) {
+            findings.add("clients are served from feature level " + FeatureLevel.SERVED + " on; the cluster has "
+                    + featureLevel(status));
         }
         for (ClusterStatus.NamespaceHealth namespace : status.namespaces()) {
             if (namespace.shardsLed() < namespace.shards()) {
@@ -61,6 +87,6 @@ final class StatusFindings {
         long voters = status.control().replicas().stream()
                 .filter(ClusterStatus.Replica::voter)
                 .count();
-        return status.featureLevel() >= FeatureLevel.ELASTIC && nodes >= 3 && voters < 3;
+        return nodes >= 3 && voters < 3;
     }
 }

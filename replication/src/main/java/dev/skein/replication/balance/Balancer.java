@@ -1,6 +1,5 @@
 package dev.skein.replication.balance;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.BalancerSettings;
 import dev.skein.proto.admin.v1.BalancerState;
 import dev.skein.proto.admin.v1.BalancerStatus;
@@ -85,7 +84,7 @@ public final class Balancer implements Balancing {
         try {
             ControlState state = control.state();
             local.observe(state, recent() != null);
-            if (control.leads() && isOn(state)) {
+            if (control.leads() && FeatureGate.serves(state)) {
                 if (isRoundDue(state)) {
                     lead(state);
                 }
@@ -107,10 +106,6 @@ public final class Balancer implements Balancing {
         roundVersion = state.getVersion();
         roundsSkipped = idle ? (roundsSkipped + 1) % IDLE_ROUNDS : 0;
         return roundsSkipped == 0;
-    }
-
-    private static boolean isOn(ControlState state) {
-        return FeatureGate.level(state) >= FeatureLevel.ELASTIC;
     }
 
     private void lead(ControlState state) {
@@ -198,8 +193,9 @@ public final class Balancer implements Balancing {
         BalancerSettings settings = BalancerRules.complete(state.getBalancer());
         BalancerStatus last = recent();
         BalancerStatus.Builder status = last == null ? BalancerStatus.newBuilder() : last.toBuilder();
-        if (!isOn(state)) {
-            status.setState(BalancerState.BALANCER_STATE_OFF).setDetail("needs feature level " + FeatureLevel.ELASTIC);
+        if (!FeatureGate.serves(state)) {
+            status.setState(BalancerState.BALANCER_STATE_OFF)
+                    .setDetail(FeatureGate.notServing(state).getText());
         } else if (settings.getPaused()) {
             status.setState(BalancerState.BALANCER_STATE_PAUSED);
         } else if (status.getLeader().isEmpty()) {

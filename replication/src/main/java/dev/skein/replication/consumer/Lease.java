@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param messages in order; serials skip messages that were deleted, superseded or have expired. Empty with a gap
  * @param gap messages that retention removed before they were consumed. It takes one credit, and the worker
  *     acknowledges it through its last serial
- * @param generation of the group; 0 before feature level 7
+ * @param generation of the group
  * @param suspect its one message may have stopped workers before. A worker must hold at most one such lease from all
  *     shards together, so that the next loss identifies the cause
  */

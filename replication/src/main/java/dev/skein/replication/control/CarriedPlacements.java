@@ -1,7 +1,6 @@
 package dev.skein.replication.control;
 
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.ShardPlacement;
@@ -22,9 +21,6 @@ import java.util.stream.Collectors;
  */
 final class CarriedPlacements {
 
-    /** A move beyond this size is cut short. Node removal repeats the command until no shard is left. */
-    static final int MOVE_BYTES_MAX = 512 << 10;
-
     private CarriedPlacements() {}
 
     /** Whether a command decides where replicas go. */
@@ -32,44 +28,8 @@ final class CarriedPlacements {
         AlterNamespaceRequest change = command.getAlterNamespace();
         return command.hasPlacements()
                 || command.hasCreateNamespace()
-                || command.hasMoveReplicas()
                 || change.hasSurvivalGoal()
                 || change.hasHomeRegion();
-    }
-
-    /** The command with the placements that differ between two states. A creation also gets its defaults filled in. */
-    static ControlCommand attach(ControlCommand command, ControlState before, ControlState after) {
-        ControlCommand.Builder planned = command.toBuilder();
-        Placements.Builder placements = planned.getPlacementsBuilder();
-        if (command.hasCreateNamespace()) {
-            Namespace created = after.getNamespaces(before.getNamespacesCount());
-            planned.setCreateNamespace(created.getSpec());
-            placements
-                    .addNamespacesBuilder()
-                    .setNamespace(created.getSpec().getName())
-                    .addAllShards(created.getPlacementsList());
-            return planned.build();
-        }
-        int bytes = 0;
-        for (int i = 0; i < before.getNamespacesCount() && bytes < MOVE_BYTES_MAX; i++) {
-            NamespacePlacements moved = moved(before.getNamespaces(i), after.getNamespaces(i));
-            if (moved.getShardsCount() > 0) {
-                placements.addNamespaces(moved);
-                bytes += moved.getSerializedSize();
-            }
-        }
-        return planned.build();
-    }
-
-    private static NamespacePlacements moved(Namespace before, Namespace after) {
-        NamespacePlacements.Builder moved =
-                NamespacePlacements.newBuilder().setNamespace(after.getSpec().getName());
-        for (ShardPlacement shard : after.getPlacementsList()) {
-            if (!shard.equals(before.getPlacements(shard.getShard()))) {
-                moved.addShards(shard.toBuilder().clearBirthVoters().clearBirthLearners());
-            }
-        }
-        return moved.build();
     }
 
     /**
@@ -77,7 +37,7 @@ final class CarriedPlacements {
      * another leader copies nothing, and changes with the command.
      */
     static ControlCommand deferMoves(ControlCommand planned, ControlState state) {
-        if (!planned.hasAlterNamespace() || FeatureGate.level(state) < FeatureLevel.COMBINED) {
+        if (!planned.hasAlterNamespace()) {
             return planned;
         }
         ControlCommand.Builder deferred = planned.toBuilder();

@@ -1,7 +1,6 @@
 package dev.skein.replication.control;
 
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
@@ -14,9 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * What the control leader does with a command before it enters the log: a trial run, the {@link ReplicaBudget}, and
- * from level 2 on the {@link CarriedPlacements}, which from level 5 on come from {@link PlannedCommands}. Commands that
- * depend on placements or add to the state's size go one at a time, so that each is planned on the result of the one
- * before. Thread-safe.
+ * the placements of {@link PlannedCommands}. Commands that depend on placements or add to the state's size go one at a
+ * time, so that each is planned on the result of the one before. Thread-safe.
  */
 final class CommandPlanner {
 
@@ -98,24 +96,20 @@ final class CommandPlanner {
         if (command.hasRemoveLostNodes()) {
             return SurvivorPlacement.attach(command, machine.state(), machine.regionOrder());
         }
-        if (PlannedCommands.concerns(command) && FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC) {
+        if (PlannedCommands.concerns(command)) {
             ControlState state = machine.state();
             ControlCommand planned =
                     new PlannedCommands(state, machine.regionOrder(), conditions.get()).prepare(command);
             return CarriedPlacements.deferMoves(planned, state);
         }
-        if (!isBudgeted(command) || NamespaceLifecycle.isRepeatedRestore(machine.state(), command)) {
-            return command;
+        if (isBudgeted(command)) {
+            ControlMachine trial = machine.copy();
+            ControlState before = trial.state();
+            if (trial.apply(before.getVersion() + 1, command) == null) {
+                ReplicaBudget.check(before, trial.state());
+            }
         }
-        ControlMachine trial = machine.copy();
-        ControlState before = trial.state();
-        if (trial.apply(before.getVersion() + 1, SmallCluster.fit(command, before, machine.regionOrder())) != null) {
-            return command;
-        }
-        ReplicaBudget.check(before, trial.state());
-        return CarriedPlacements.places(command) && FeatureGate.level(before) >= FeatureLevel.BOUNDED_STATE
-                ? CarriedPlacements.attach(command, before, trial.state())
-                : command;
+        return command;
     }
 
     private static CompletableFuture<Long> refused(Reason reason, String text) {

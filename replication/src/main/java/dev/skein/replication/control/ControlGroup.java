@@ -2,7 +2,6 @@ package dev.skein.replication.control;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -237,7 +236,7 @@ public final class ControlGroup implements GroupMachine {
             if (proposal instanceof PendingCommand pending) {
                 pending.applied(index, refusal);
             }
-            if (refusal == null && isElastic() && changesTopology(command)) {
+            if (refusal == null && changesTopology(command)) {
                 topologyVersion = index;
             }
         });
@@ -247,14 +246,8 @@ public final class ControlGroup implements GroupMachine {
      * Whether a command must be in the snapshot, which is all that a starting node knows until a leader is elected: the
      * voters that a recovery chose, and where they listen, are not in the configuration file.
      */
-    private boolean isNeededAtStart(ControlCommand command) {
-        return command.hasRemoveLostNodes()
-                || command.hasDeleteNamespace()
-                || (command.hasRegisterNode() && machine.state().getControlVotersCount() > 0 && !isElastic());
-    }
-
-    private boolean isElastic() {
-        return FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC;
+    private static boolean isNeededAtStart(ControlCommand command) {
+        return command.hasRemoveLostNodes() || command.hasDeleteNamespace();
     }
 
     private static boolean changesTopology(ControlCommand command) {

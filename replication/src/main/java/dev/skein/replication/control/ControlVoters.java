@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Who votes in the control group: the founding voters, until the control state names others. From feature level 5 on
- * the leader chooses them with {@link VoterChoice}; below, only a forced recovery does. Stateless.
+ * Who votes in the control group: the founding voters, until the control state names others. The leader chooses
+ * them with {@link VoterChoice}, and a forced recovery with {@link #choose}. Stateless.
  */
 public final class ControlVoters {
 
@@ -28,13 +28,6 @@ public final class ControlVoters {
     /** The voters that are registered. */
     public static List<NodeRecord> records(ControlState state, ControlBirth birth) {
         return among(state.getNodesList(), of(state, birth));
-    }
-
-    /** Whether nodes have joined that allow more voters, or more widely spread ones, than a recovery has left. */
-    public static boolean canGrow(ControlState state, List<String> regionOrder) {
-        List<String> present = state.getControlVotersList();
-        return !present.isEmpty()
-                && !choose(present, state.getNodesList(), regionOrder).equals(present);
     }
 
     static void set(ControlState.Builder next, SetControlVoters command) throws ControlMachine.Refusal {

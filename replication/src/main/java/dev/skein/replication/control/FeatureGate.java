@@ -3,7 +3,6 @@ package dev.skein.replication.control;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -15,20 +14,11 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.Errors;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of the cluster's {@link FeatureLevel}: when it may rise, and what is refused until it has. Stateless. */
 public final class FeatureGate {
-
-    private static final Set<Permission> INITIAL_PERMISSIONS = Set.of(
-            Permission.PERMISSION_PUBLISH,
-            Permission.PERMISSION_SUBSCRIBE,
-            Permission.PERMISSION_HISTORY,
-            Permission.PERMISSION_PRESENCE,
-            Permission.PERMISSION_ADMIN);
 
     private FeatureGate() {}
 
@@ -45,11 +35,25 @@ public final class FeatureGate {
                 .orElse(FeatureLevel.INITIAL));
     }
 
-    /** Whether the level is below this build's and no node that has registered holds it there. */
-    public static boolean isAboutToRise(ControlState state) {
-        return level(state) < FeatureLevel.SUPPORTED
-                && state.getNodesList().stream()
-                        .allMatch(node -> node.getStorageId().isEmpty() || node.getFeatureLevel() > level(state));
+    /** Whether the cluster has reached {@link FeatureLevel#SERVED}, as far as this state shows. */
+    public static boolean serves(ControlStateOrBuilder state) {
+        return level(state) >= FeatureLevel.SERVED;
+    }
+
+    /** The refusal of a node whose state does not {@link #serves serve} yet. Callers may try again, or elsewhere. */
+    public static Error notServing(ControlState state) {
+        String text = state.getVersion() == 0
+                ? "the node has not received the control state yet"
+                : tooLow(state, FeatureLevel.SERVED, "serving clients")
+                        + "; remove a node that is gone for good with skein recover --lost";
+        return Errors.of(Reason.REASON_STARTING, text);
+    }
+
+    /** Throws {@link #notServing} as a {@link ReplicationException}, unless the state {@link #serves}. */
+    public static void requireServing(ControlState state) {
+        if (!serves(state)) {
+            throw new ReplicationException(notServing(state));
+        }
     }
 
     /**
@@ -59,57 +63,41 @@ public final class FeatureGate {
      * @throws ReplicationException FEATURE_LEVEL_TOO_LOW, naming both levels and the nodes that hold the cluster back
      */
     public static void require(ControlState state, int needed, String feature) {
-        int level = level(state);
-        if (level >= needed) {
-            return;
+        if (level(state) < needed) {
+            throw new ReplicationException(Errors.of(
+                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                    tooLow(state, needed, feature),
+                    Map.of("needed", String.valueOf(needed), "level", String.valueOf(level(state)))));
         }
+    }
+
+    /** Refuses a command that the committed level does not allow. Call it before proposing. */
+    public static void require(ControlState state, ControlCommand command) {
+        if (!isPartOfUpgrade(command)) {
+            requireServing(state);
+        }
+        if (command.hasChangeHooks()) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "required hooks");
+        } else if (command.getAlterNamespace().getPresetValue() != 0) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "adopting a preset");
+        }
+    }
+
+    /** A node of any release may be among those that apply these. A recovery has checked that all survivors know it. */
+    private static boolean isPartOfUpgrade(ControlCommand command) {
+        return switch (command.getCommandCase()) {
+            case REGISTER_NODE, SET_DRAINING, RAISE_FEATURE_LEVEL, REMOVE_LOST_NODES, COMMAND_NOT_SET -> true;
+            default -> false;
+        };
+    }
+
+    private static String tooLow(ControlState state, int needed, String feature) {
         List<String> behind = nodesBelow(state, needed);
         String cause = behind.isEmpty()
                 ? "all nodes have reported it, and it is committed once all are reachable"
-                : "held back by " + String.join(", ", behind) + ": upgrade, or raise node.featureLevelMax";
-        throw new ReplicationException(Errors.of(
-                Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                Checks.text("feature level of the cluster", level, needed + " for " + feature) + "; " + cause,
-                Map.of("needed", String.valueOf(needed), "level", String.valueOf(level))));
-    }
-
-    /** Refuses a command that the committed level does not allow; see {@link #require(ControlState, int, String)}. */
-    public static void require(ControlState state, ControlCommand command) {
-        NamespaceRules.levels(command, (option, level) -> require(state, level, option));
-        requirePermissions(state, command);
-        if (hasExtendedPattern(command)) {
-            require(state, FeatureLevel.COMBINED, "these characters in a pattern");
-        } else if (command.hasDeleteNamespace()) {
-            require(state, FeatureLevel.DELETION, "deleting a namespace");
-        } else if (command.hasFinishRestore() || !command.getRestoreId().isEmpty()) {
-            require(state, FeatureLevel.DELETION, "restoring a namespace");
-        } else if (command.hasRemoveLostNodes() || command.hasControlRecovered()) {
-            require(state, FeatureLevel.DELETION, "forced recovery");
-        } else if (command.hasAddRegion() || command.hasRemoveRegion()) {
-            require(state, FeatureLevel.ELASTIC, "changing regions");
-        } else if (command.hasMoveShards() || command.hasConfigureBalancer() || command.hasSetNetwork()) {
-            require(state, FeatureLevel.ELASTIC, "the balancer");
-        } else if (command.hasSetLeaving() || command.hasSetControlVoters()) {
-            require(state, FeatureLevel.ELASTIC, "removing any node");
-        } else if (command.hasImportRevocations() || command.hasHoldRevocations()) {
-            require(state, FeatureLevel.COMBINED, "the revocation table");
-        } else if (command.hasChangeHooks()) {
-            require(state, FeatureLevel.SAFE_DEFAULTS, "required hooks");
-        } else if (command.hasRecordBackup()) {
-            require(state, FeatureLevel.COMBINED, "recording a backup");
-        } else if (command.getChangeGroup().hasUpdate()) {
-            require(state, FeatureLevel.COMBINED, "changing a group's settings");
-        } else if (command.hasCreateGroup() || command.hasChangeGroup()) {
-            require(state, FeatureLevel.CONSUMER_GROUPS, "consumer groups");
-        }
-    }
-
-    private static void requirePermissions(ControlState state, ControlCommand command) {
-        command.getCreateKey().getKey().getCapabilitiesList().stream()
-                .flatMap(capability -> capability.getPermissionsList().stream())
-                .filter(permission -> !INITIAL_PERMISSIONS.contains(permission))
-                .map(permission -> permission.name().replace("PERMISSION_", "").toLowerCase(Locale.ROOT))
-                .forEach(word -> require(state, FeatureLevel.DELETION, "the permission " + word));
+                : "held back by " + String.join(", ", behind)
+                        + ", which must run this release without a lower node.featureLevelMax";
+        return Checks.text("feature level of the cluster", level(state), needed + " for " + feature) + "; " + cause;
     }
 
     /** Apply refuses what an earlier release refused, so that a replay of its log gives the same state. */

@@ -10,7 +10,6 @@ import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.GroupSpec;
 import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.admin.v1.GroupUpdate;
-import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChangeGroup;
@@ -63,11 +62,6 @@ public final class GroupRules {
     /** The command that discards a group's progress. */
     public static ControlCommand.Builder reset(ConsumerGroup group, GroupStart start) {
         return command(changeOf(group).setReset(start).setGeneration(group.getGeneration()));
-    }
-
-    /** The command that replaces the settings of a webhook, before feature level 7. */
-    public static ControlCommand.Builder updateWebhook(ConsumerGroup group, WebhookSpec webhook) {
-        return command(changeOf(group).setWebhook(webhook));
     }
 
     /** The command that changes some settings. */

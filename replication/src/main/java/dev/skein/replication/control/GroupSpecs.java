@@ -77,7 +77,7 @@ public final class GroupSpecs {
     }
 
     /** Throws {@link IllegalArgumentException} unless a request of the webhook ends within a lease. */
-    public static void checkTimeout(WebhookSpec webhook, int leaseMillis) {
+    private static void checkTimeout(WebhookSpec webhook, int leaseMillis) {
         check(
                 webhook.getTimeoutMs() < leaseMillis,
                 "webhook.timeout_ms",

@@ -11,12 +11,9 @@ import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
-import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.admin.v1.SurvivalGoal;
-import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.NodeRecord;
 import java.util.List;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Defaults and bounds of a namespace's policy. */
@@ -113,41 +110,6 @@ public final class NamespaceRules {
         Descriptor type = settings.getDescriptorForType();
         change.getAllFields()
                 .forEach((field, value) -> settings.setField(type.findFieldByNumber(field.getNumber()), value));
-    }
-
-    /** Names each option in a command that came after the first release, with its feature level. */
-    static void levels(ControlCommand command, ObjIntConsumer<String> needs) {
-        NamespaceSpec spec = command.getCreateNamespace();
-        AlterNamespaceRequest change = command.getAlterNamespace();
-        if (spec.getRegionsCount() > 0 || change.getResidency().getRegionsCount() > 0) {
-            needs.accept("data residency", FeatureLevel.ELASTIC);
-        }
-        if (change.hasRetentionChange() || change.hasPresenceChange()) {
-            needs.accept("changing single retention or presence settings", FeatureLevel.COMBINED);
-        }
-        if (spec.getChanges() || change.getEnableChanges()) {
-            needs.accept("the namespace option changes", FeatureLevel.COMBINED);
-        }
-        if (spec.hasRooms() || change.hasRooms()) {
-            needs.accept("a preset or a room option", FeatureLevel.CROWDS);
-        }
-        if (change.getPresetValue() != 0) {
-            needs.accept("adopting a preset", FeatureLevel.SAFE_DEFAULTS);
-        }
-        if (spec.getAutoHome() || change.getAutoHome()) {
-            needs.accept("an automatic home region", FeatureLevel.ELASTIC);
-        }
-        Retention retention = command.hasCreateNamespace() ? spec.getRetention() : change.getRetention();
-        if (retention.getForgetChannelsAfterMs() != 0) {
-            needs.accept("forgetting idle channels", FeatureLevel.BOUNDED_STATE);
-        }
-        if (retention.getLatestPerKey()) {
-            needs.accept("retention by key", FeatureLevel.DELETION);
-        }
-        PayloadFormat payload = command.hasCreateNamespace() ? spec.getPayload() : change.getPayload();
-        if (payload != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED && payload != PayloadFormat.PAYLOAD_FORMAT_ANY) {
-            needs.accept("the namespace option payload", FeatureLevel.PAYLOAD_FORMAT);
-        }
     }
 
     /** Whether a namespace may be stored in a region. */

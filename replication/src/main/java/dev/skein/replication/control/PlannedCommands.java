@@ -14,7 +14,6 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.Placements;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.plan.Conditions;
-import dev.skein.replication.plan.Move;
 import dev.skein.replication.plan.Plan;
 import dev.skein.replication.plan.Planner;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Prepares commands with the {@link Planner}, from feature level 5 on: adds the placements of a creation or alteration,
+ * Prepares commands with the {@link Planner}: adds the placements of a creation or alteration,
  * and refuses a removal that could never finish. The control leader and {@code skein plan} share it, so a dry run
  * is refused exactly when the change would be. Immutable.
  */
@@ -76,7 +75,6 @@ public final class PlannedCommands {
         ControlCommand planned = switch (command.getCommandCase()) {
             case CREATE_NAMESPACE -> create(command);
             case ALTER_NAMESPACE -> alter(command);
-            case MOVE_REPLICAS -> moveReplicas(command);
             default -> checkRemoval(command);
         };
         trial(planned).ifPresent(after -> ReplicaBudget.check(state, after));
@@ -154,21 +152,6 @@ public final class PlannedCommands {
                 .setAlterNamespace(
                         change.toBuilder().setHomeRegion(regions.get(0)).setAutoHome(true))
                 .build();
-    }
-
-    private ControlCommand moveReplicas(ControlCommand command) {
-        String node = command.getMoveReplicas().getNode();
-        ControlState leaving = state.toBuilder().addLeaving(node).build();
-        Map<String, List<ShardPlacement>> moves = finish(leaving, Reason.REASON_SURVIVAL_GOAL_UNMET).moves().stream()
-                .filter(move -> move.removed().contains(node))
-                .collect(Collectors.groupingBy(
-                        move -> move.shard().namespace(), Collectors.mapping(Move::to, Collectors.toList())));
-        ControlCommand.Builder planned = forApplyToDecide(command).toBuilder();
-        moves.forEach((namespace, shards) -> planned.getPlacementsBuilder()
-                .addNamespacesBuilder()
-                .setNamespace(namespace)
-                .addAllShards(shards));
-        return planned.build();
     }
 
     private ControlCommand checkRemoval(ControlCommand command) {

@@ -1,7 +1,6 @@
 package dev.skein.replication.control;
 
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceRecovery;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -27,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Places the shards of lost nodes on the survivors. A namespace keeps its survival goal. If the survivors cannot meet
- * it, each shard gets up to three voters that are spread as widely as possible, until {@link SmallCluster#isOutgrown}.
+ * it, each shard gets up to three voters that are spread as widely as possible, until nodes are added.
  * The leader carries the result in the command.
  *
  * <p>A namespace stays within its regions. If they have no survivor, all its messages are lost. Its shards then restart
@@ -72,12 +71,11 @@ public final class SurvivorPlacement {
             NamespaceSpec spec = namespace.getSpec();
             if (namespace.getPlacementsList().stream()
                     .anyMatch(shard -> !plan.lostOf(shard).isEmpty())) {
-                boolean elastic = FeatureGate.level(state) >= FeatureLevel.ELASTIC;
                 SurvivorPlacement resident = new SurvivorPlacement(
                         command.getRemoveLostNodes(),
                         state,
                         regionOrder,
-                        region -> !elastic || NamespaceRules.permits(spec, region));
+                        region -> NamespaceRules.permits(spec, region));
                 SurvivorPlacement used = resident.survivors.isEmpty() ? plan : resident;
                 String home = used.home(spec);
                 if (resident.survivors.isEmpty()) {

@@ -39,8 +39,6 @@ final class Dispatcher {
         /** The group's present definition. Its name, generation, channels and order never change. */
         GroupSpec spec();
 
-        int featureLevel();
-
         /** A monotonic clock that starts above 0. */
         long nanos();
 

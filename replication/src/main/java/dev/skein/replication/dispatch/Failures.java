@@ -1,7 +1,6 @@
 package dev.skein.replication.dispatch;
 
 import dev.skein.core.Backoff;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ConsumerAdvance;
 import dev.skein.proto.replication.v1.MessageRetry;
 import dev.skein.replication.TailMessage;
@@ -77,8 +76,7 @@ final class Failures {
         count++;
         MessageRetry.Builder retry =
                 slot.retry == null ? MessageRetry.newBuilder().setSerial(slot.serial) : slot.retry.toBuilder();
-        boolean combined = host.featureLevel() >= FeatureLevel.COMBINED;
-        boolean excused = combined && cause == Cause.INTERRUPTED;
+        boolean excused = cause == Cause.INTERRUPTED;
         if (!slot.early) {
             retry.setAttempts(retry.getAttempts() + 1).setInterrupted(retry.getInterrupted() + (excused ? 1 : 0));
         }
@@ -89,7 +87,7 @@ final class Failures {
             dueMillis = Math.min(dueMillis, retry.getNotBeforeMs());
         }
         retry.setNotBeforeMs(!excused && isLast(counted) ? 0 : dueMillis)
-                .setDelayRequested(combined && !delay.isNegative())
+                .setDelayRequested(!delay.isNegative())
                 .setReason(truncate(reason));
         store(slot, retry.build());
     }

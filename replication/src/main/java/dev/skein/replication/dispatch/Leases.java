@@ -1,6 +1,5 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.ConsumerAdvance;
 import dev.skein.replication.consumer.Ack;
@@ -83,9 +82,7 @@ final class Leases {
     }
 
     private void give(HeldLease lease, String channel, int attempts, List<LeasedMessage> messages) {
-        // Workers derive message ids from it, so all leaders must begin to send it together.
-        long generation =
-                host.featureLevel() >= FeatureLevel.COMBINED ? host.spec().generation() : 0;
+        long generation = host.spec().generation();
         long epoch = window.position().epoch();
         Optional<HistoryGap> gap = Optional.ofNullable(lease.report).map(LossReports.Report::gap);
         workers.give(

@@ -167,11 +167,6 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
     }
 
     @Override
-    public int featureLevel() {
-        return shard.machine().featureLevel();
-    }
-
-    @Override
     public long nanos() {
         return shard.nanos();
     }

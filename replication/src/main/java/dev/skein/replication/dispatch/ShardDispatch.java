@@ -1,6 +1,5 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
@@ -240,7 +239,7 @@ public final class ShardDispatch implements ShardGroups {
         running.values().removeIf(RunningGroup::isClosed);
         notBeforeNanos.values().removeIf(notBefore -> nanos >= notBefore);
         dispatching = true;
-        if (term != 0 && machine.featureLevel() >= FeatureLevel.CONSUMER_GROUPS) {
+        if (term != 0 && machine.isServed()) {
             try {
                 lifecycle.follow(defined.version(), defined.groups());
                 defined.groups().values().forEach(spec -> start(spec, defined.context()));

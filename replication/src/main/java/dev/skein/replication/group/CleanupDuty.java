@@ -1,6 +1,5 @@
 package dev.skein.replication.group;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.GoneMessage;
@@ -80,13 +79,12 @@ final class CleanupDuty {
             return;
         }
         long now = stamp.getAsLong();
-        boolean bounded = machine.featureLevel() >= FeatureLevel.BOUNDED_STATE;
-        ChannelBacklog.Due due = bounded ? backlog.step(machine.policy(), now) : ChannelBacklog.Due.NOTHING;
+        ChannelBacklog.Due due = backlog.step(machine.policy(), now);
         channelEntries = due.trim().isEmpty() ? 0 : Math.max(1, Math.min(2 * channelEntries, roundEntriesMax()));
         int expiryEntries = expiryEntries(now);
         long allowance = allowance(now);
         int budget = BUDGET;
-        if (bounded && due.isEmpty()) {
+        if (due.isEmpty()) {
             expiryEntries = (int) Math.min(expiryEntries, 1 + (allowance - 1) / BUDGET);
             budget = (int) Math.min(BUDGET, allowance);
         }
@@ -95,11 +93,9 @@ final class CleanupDuty {
         List<ShardEntry> round = new ArrayList<>();
         for (int i = 0; i < entries; i++) {
             ShardEntry.Builder entry = ShardEntry.newBuilder().setTimeMs(now);
-            if (bounded) {
-                entry.setCleanup(cleanup(due, i, entries).setBudget(budget));
-            }
-            if (i < expiryEntries && ageMillis() > 0 && ageMillis() < now) {
-                expire(entry, i == 0, now);
+            entry.setCleanup(cleanup(due, i, entries).setBudget(budget));
+            if (i == 0 && expiryEntries > 0 && ageMillis() > 0 && ageMillis() < now) {
+                startSweep(entry, now);
             }
             round.add(entry.build());
         }
@@ -132,10 +128,8 @@ final class CleanupDuty {
                 && obsolete.due(now.getAsLong(), Activity.REST_MILLIS).isEmpty();
     }
 
-    private void expire(ShardEntry.Builder entry, boolean firstOfRound, long now) {
-        if (machine.featureLevel() < FeatureLevel.COMBINED) {
-            entry.setTrimBeforeMs(now - ageMillis());
-        } else if (firstOfRound && !machine.housekeeping().isSweeping() && messagesExpiredSince() <= now) {
+    private void startSweep(ShardEntry.Builder entry, long now) {
+        if (!machine.housekeeping().isSweeping() && messagesExpiredSince() <= now) {
             entry.getCleanupBuilder().setExpiryWatermark(machine.housekeeping().nextWatermark(now - ageMillis()));
             sweepStartedMillis = now;
         }

@@ -3,7 +3,6 @@ package dev.skein.replication.group;
 import static dev.skein.replication.group.ShardLog.Status.nodes;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -98,7 +97,6 @@ public final class HostedShard implements ShardReplica {
                 environment.unapplied(),
                 environment.timer(),
                 () -> machine.applied().logTimeMillis());
-        proposer.addChecksumsWhen(() -> machine.featureLevel() >= FeatureLevel.COMBINED);
         this.presence =
                 new HostedPresence(machine, proposer, time, this::noLeases, () -> state.refusal, state::requireRunning);
         this.snapshots = new ShardSnapshots(shard, machine, archive, environment);
@@ -167,10 +165,10 @@ public final class HostedShard implements ShardReplica {
         return membership.isBehind();
     }
 
-    /** The shard's first entry is its policy. */
+    /** A new shard's first entry is its policy. An upgraded shard has no state to serve before its new policy. */
     @Override
     public boolean hasState() {
-        return machine.policyVersion() > 0;
+        return machine.isServed();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.skein.replication.group;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -37,6 +38,10 @@ final class LeaderDuties {
 
     /** One turn in the term in which this replica leads. */
     void tick(ShardLog log, ShardDirective directive, long term) {
+        if (directive.policy().getFeatureLevel() < FeatureLevel.SERVED) {
+            // Replicas of an earlier release may follow, and what this release proposes would stop them.
+            return;
+        }
         if (lacks(directive.policy())) {
             proposePolicy(directive.policy(), term);
             return;

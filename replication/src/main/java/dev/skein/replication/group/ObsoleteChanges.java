@@ -1,6 +1,5 @@
 package dev.skein.replication.group;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.change.GoneQueue;
@@ -29,7 +28,7 @@ final class ObsoleteChanges {
 
     /** Those that will be due after a delay. */
     List<GoneMessage> due(long nowMillis, long delayMillis) {
-        if (!machine.policy().getChanges() || machine.featureLevel() < FeatureLevel.CROWDS) {
+        if (!machine.policy().getChanges()) {
             return List.of();
         }
         long horizon = Math.max(0, nowMillis + delayMillis - machine.policy().getCompactAfterMs());

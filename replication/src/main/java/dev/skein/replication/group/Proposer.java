@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,7 +76,6 @@ final class Proposer {
     private final ScheduledExecutorService timer;
     private final LongSupplier logTimeMillis;
     private final EntrySpacing spacing = new EntrySpacing();
-    private BooleanSupplier addsChecksums = () -> false;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private final PublishRetries retries = new PublishRetries();
 
@@ -400,7 +398,7 @@ final class Proposer {
                     + CodedOutputStream.computeUInt32SizeNoTag(each.bytes())
                     + each.bytes();
         }
-        byte[] entry = new byte[size + (addsChecksums.getAsBoolean() ? BlockChecksums.bytesFor(size) : 0)];
+        byte[] entry = new byte[size + BlockChecksums.bytesFor(size)];
         CodedOutputStream out = CodedOutputStream.newInstance(entry, 0, size);
         try {
             out.writeUInt64(ShardEntry.TIME_MS_FIELD_NUMBER, timeMillis);
@@ -415,11 +413,6 @@ final class Proposer {
             BlockChecksums.write(entry);
         }
         return ByteBuffer.wrap(entry);
-    }
-
-    /** Sets what tells whether every replica accepts {@link BlockChecksums}. */
-    synchronized void addChecksumsWhen(BooleanSupplier accepted) {
-        addsChecksums = accepted;
     }
 
     private void linger(long nanos) {

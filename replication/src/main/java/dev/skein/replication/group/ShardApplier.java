@@ -147,7 +147,7 @@ final class ShardApplier implements GroupMachine {
     // A round trip before the first entry of the term is committed: what is proposed now is committed together with it.
     @Override
     public void elected(long term) {
-        if (machine.policyVersion() > 0
+        if (machine.isServed()
                 && state.fenced.isEmpty()
                 && !state.closed
                 && disk.takesRequests()
@@ -172,7 +172,7 @@ final class ShardApplier implements GroupMachine {
     // Publishes wait until the namespace's policy is in force: the first one gives the shard its epoch.
     void openIfReady() {
         long term = state.leadingTerm;
-        if (term != 0 && machine.policyVersion() > 0 && disk.takesRequests() && !proposer.isOpen()) {
+        if (term != 0 && machine.isServed() && disk.takesRequests() && !proposer.isOpen()) {
             proposer.open(term);
             if (state.leadingTerm != term || !disk.takesRequests()) {
                 proposer.close(state.notLeading());

@@ -2,7 +2,6 @@ package dev.skein.replication.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
@@ -18,7 +17,6 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
-import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.Errors;
 import dev.skein.wire.Restrictions;
 import dev.skein.wire.SectionView;
@@ -89,42 +87,31 @@ final class ShardWrites {
         if (invalid.isPresent()) {
             return CompletableFuture.failedFuture(new ReplicationException(invalid.get()));
         }
-        boolean takesIds = machine.featureLevel() >= FeatureLevel.CROWDS;
         return command(
-                ImportEntries.entry(
-                        takesIds ? batch : batch.toBuilder().clearIds().build()),
+                ImportEntries.entry(batch),
                 state.refusal.or(this::clockInDoubt),
                 outcome -> ((CommandOutcome.Imported) outcome).through());
     }
 
     CompletableFuture<Void> changeLetters(LetterCommand command) {
-        Optional<Error> refused = machine.featureLevel() < FeatureLevel.COMBINED
-                ? Optional.of(Errors.of(
-                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                        Checks.text("feature level of the shard", machine.featureLevel(), "7 or more")))
-                : clockInDoubt();
         ShardEntry.Builder entry = ShardEntry.newBuilder()
                 .setLetters(command.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()));
-        return command(entry, refused, Function.identity()).thenAccept(applied -> {});
+        return command(entry, clockInDoubt(), Function.identity()).thenAccept(applied -> {});
     }
 
     private boolean isCandidate() {
         ShardLog attached = state.log;
         return attached != null
                 && !state.stopped()
-                && machine.policyVersion() > 0
+                && machine.isServed()
                 && attached.status().role() == ReplicaRole.CANDIDATE;
     }
 
     private <T> CompletableFuture<T> command(
             ShardEntry.Builder entry, Optional<Error> refused, Function<CommandOutcome, T> result) {
-        // Below the level, another replica may be of a release that stops at such an entry.
-        Optional<Error> why = machine.featureLevel() < FeatureLevel.DELETION
-                ? Optional.of(Refusals.level(machine.featureLevel()))
-                : refused;
-        if (why.isPresent()) {
+        if (refused.isPresent()) {
             return CompletableFuture.failedFuture(
-                    new ReplicationException(proposer.isOpen() ? why.get() : state.notLeading()));
+                    new ReplicationException(proposer.isOpen() ? refused.get() : state.notLeading()));
         }
         CompletableFuture<T> done = new CompletableFuture<>();
         Consumer<CommandOutcome> whenDone = outcome -> {
@@ -134,8 +121,7 @@ final class ShardWrites {
                 done.complete(result.apply(outcome));
             }
         };
-        boolean withChecksums = entry.hasRestore() && machine.featureLevel() >= FeatureLevel.CROWDS;
-        proposer.command(entry.build().toByteString(), withChecksums, whenDone, state::notLeading);
+        proposer.command(entry.build().toByteString(), entry.hasRestore(), whenDone, state::notLeading);
         return done;
     }
 

@@ -1,10 +1,8 @@
 package dev.skein.replication.host;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.proto.replication.v1.RemoveLostNodes;
 import dev.skein.proto.replication.v1.SetControlVoters;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlBirth;
@@ -72,13 +70,8 @@ final class ControlTicker {
 
     private void lead(ShardLog log, ControlState state) {
         List<String> voters = ControlVoters.of(state, birth);
-        if (FeatureGate.level(state) >= FeatureLevel.ELASTIC) {
+        if (FeatureGate.serves(state)) {
             chooseVoters(log, state);
-        } else if (ControlVoters.canGrow(state, config.regionOrder())) {
-            // A removal of nobody only chooses the voters again.
-            control.propose(config.command()
-                    .setRemoveLostNodes(RemoveLostNodes.newBuilder().addAllControlVoters(voters))
-                    .build());
         }
         List<NodeRecord> wantedVoters = new ArrayList<>();
         List<NodeRecord> wantedLearners = new ArrayList<>();

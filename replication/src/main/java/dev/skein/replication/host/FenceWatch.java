@@ -10,7 +10,6 @@ import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlGroup;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Fence;
 import dev.skein.replication.control.KnownMembers;
 import dev.skein.replication.control.LinkGuard;
@@ -95,7 +94,8 @@ final class FenceWatch {
     }
 
     private void tick() {
-        if (stopIfFenced() || asking || FeatureGate.level(members.state()) < FeatureLevel.DELETION) {
+        // The founders of a new cluster have nobody to ask.
+        if (stopIfFenced() || asking || members.state().getVersion() == 0) {
             return;
         }
         boolean leaderless = !control.leads()

@@ -61,11 +61,12 @@ final class LevelUpgrade {
         this.executor = executor;
     }
 
-    /** Starts an attempt if all nodes report a higher level and are connected. */
+    /** Starts an attempt if all nodes report a higher level that is served, and are connected. */
     void look() {
         ControlState state = control.state();
         int level = Math.min(FeatureGate.reportedByAll(state), FeatureLevel.SUPPORTED);
         if (control.leads()
+                && level >= FeatureLevel.SERVED
                 && level > FeatureGate.level(state)
                 && state.getNodesList().stream().allMatch(this::isConnected)
                 && attempting.compareAndSet(false, true)) {

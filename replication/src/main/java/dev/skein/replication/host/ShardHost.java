@@ -448,8 +448,8 @@ final class ShardHost {
         ShardDirective directive =
                 new ShardDirective(planned.policy(), planned.voters(), planned.learners(), leader, urgent);
         MemberStage wanted = new MemberStage(directive.voters(), directive.learners());
-        Optional<ShardLog.Status> moving = leadership.filter(status ->
-                present.stagesMoves() && !wanted.hasSameMembers(new MemberStage(status.voters(), status.learners())));
+        Optional<ShardLog.Status> moving = leadership.filter(
+                status -> !wanted.hasSameMembers(new MemberStage(status.voters(), status.learners())));
         if (moving.isEmpty()) {
             moves.remove(hosted.shard());
             return directive;

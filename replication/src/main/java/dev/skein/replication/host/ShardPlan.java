@@ -1,6 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.FsyncMode;
@@ -111,11 +110,6 @@ final class ShardPlan {
                         false));
     }
 
-    /** Whether moves copy a replica completely before they remove the one that it replaces. */
-    boolean stagesMoves() {
-        return featureLevel >= FeatureLevel.ELASTIC;
-    }
-
     /** Nodes that lead nothing if others can. */
     Set<String> draining() {
         return draining;
@@ -149,18 +143,15 @@ final class ShardPlan {
         if (namespace.getSpec().hasPresence()) {
             policy.setPresence(namespace.getSpec().getPresence());
         }
-        if (featureLevel >= FeatureLevel.CROWDS) {
-            policy.setCompactAfterMs(
-                    RoomRules.inForce(namespace.getSpec(), featureLevel).getCompactAfterMs());
-        }
+        policy.setCompactAfterMs(
+                RoomRules.inForce(namespace.getSpec(), featureLevel).getCompactAfterMs());
         if (namespace.getSpec().getRooms().getParticipants()) {
             policy.setUserRoomsMax(RoomRules.userRoomsMax(namespace.getSpec().getShards()));
         }
         return policy.setVersion(namespace.getVersion())
                 .setEpoch(namespace.getEpoch())
                 .setFeatureLevel(featureLevel)
-                .setChanges(featureLevel >= FeatureLevel.COMBINED
-                        && namespace.getSpec().getChanges())
+                .setChanges(namespace.getSpec().getChanges())
                 .setRetention(namespace.getSpec().getRetention())
                 .setDedupWindowMs(namespace.getSpec().getDedupWindowMs())
                 .build();

@@ -1,6 +1,5 @@
 package dev.skein.replication.recovery;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.GroupRecovery;
 import dev.skein.proto.admin.v1.Namespace;
@@ -109,7 +108,6 @@ public final class Coordinator {
             throws InterruptedException {
         try (Peers peers = new Peers(config.channels())) {
             Census census = Census.take(peers, own, request, config.regionOrder());
-            FeatureGate.require(census.state(), FeatureLevel.DELETION, "forced recovery");
             return new Coordinator(config, birth, peers, census).run(request);
         }
     }
@@ -289,9 +287,12 @@ public final class Coordinator {
         return control.force(control.lastIndex(), first.build().toByteString(), fallback(control));
     }
 
-    /** Backups need to know when each group was forced, and what it kept. */
+    /**
+     * Backups need to know when each group was forced, and what it kept. During an upgrade, a survivor may
+     * be of a release that stops at such a record.
+     */
     private boolean recordsRecoveries() {
-        return FeatureGate.level(census.state()) >= FeatureLevel.CROWDS;
+        return FeatureGate.serves(census.state());
     }
 
     private void send(List<ForcedGroup> forced, BiPredicate<ForcedGroup, String> concerns) throws InterruptedException {

@@ -210,6 +210,11 @@ public final class ShardMachine implements AutoCloseable {
         return FeatureLevel.of(policy.getFeatureLevel());
     }
 
+    /** Whether a policy of {@link FeatureLevel#SERVED} or higher is in force. Until then the shard takes no request. */
+    public boolean isServed() {
+        return featureLevel() >= FeatureLevel.SERVED;
+    }
+
     /** The shard's epoch, 0 before the first policy. */
     public long epoch() {
         return policy.getEpoch();

@@ -27,7 +27,7 @@ final class ModelCluster {
 
     static final int SHARDS = 24;
 
-    final ControlState.Builder state = ControlState.newBuilder().setFeatureLevel(FeatureLevel.ELASTIC);
+    final ControlState.Builder state = ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED);
 
     /** Every move that was started, in order. */
     final List<Move> started = new ArrayList<>();

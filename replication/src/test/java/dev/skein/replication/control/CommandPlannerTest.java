@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.error.v1.Error;
@@ -26,34 +27,45 @@ final class CommandPlannerTest {
     private final List<ControlCommand> log = new ArrayList<>();
 
     @Test
-    void atLevelTwoAReplayDoesNotDependOnThePlacementAlgorithm() {
+    void aReplayDoesNotDependOnThePlacementAlgorithm() {
         for (long seed = 0; seed < 20; seed++) {
             log.clear();
             ControlHistory history = new ControlHistory(seed);
-            ControlState birth = history.birth().toBuilder().setFeatureLevel(2).build();
+            ControlState birth = history.birth().toBuilder()
+                    .setFeatureLevel(FeatureLevel.SERVED)
+                    .build();
             ControlMachine leader = new ControlMachine(birth, REGIONS);
-            ControlMachine computing = new ControlMachine(birth, REGIONS);
             // Another order of regions makes the algorithm choose other nodes and another default home region.
             ControlMachine other = new ControlMachine(birth, List.of("sa", "ap", "eu", "us"));
             CommandPlanner planner = planner(leader);
-            for (int index = 1; index <= 40; index++) {
-                ControlCommand command = atLevelTwo(history.next());
-                if (refusal(planner, command).isEmpty()) {
-                    other.apply(index, log.get(index - 1));
-                    computing.apply(index, SmallCluster.fit(command, computing.state(), REGIONS));
-                    assertEquals(computing.state(), leader.state(), "seed " + seed);
-                    assertEquals(leader.state(), other.state(), "seed " + seed);
+            for (int i = 0; i < 40; i++) {
+                ControlCommand command = atServedLevel(history.next());
+                // Only earlier releases propose a move of replicas.
+                if (!command.hasMoveReplicas()) {
+                    refusal(planner, command);
                 }
             }
+            for (int index = 1; index <= log.size(); index++) {
+                other.apply(index, log.get(index - 1));
+            }
+            assertEquals(leader.state(), other.state(), "seed " + seed);
         }
     }
 
     @Test
-    void atLevelOneCommandsEnterTheLogUnchanged() {
-        CommandPlanner planner = planner(machine(node -> node));
+    void belowTheServedLevelOnlyCommandsOfTheUpgradeEnterTheLog() {
+        ControlMachine machine = machine(node -> node);
+        machine.load(machine.state().toBuilder()
+                .setVersion(1)
+                .setFeatureLevel(FeatureLevel.SERVED - 1)
+                .build());
+        CommandPlanner planner = planner(machine);
+        ControlCommand.Builder drain = ControlCommand.newBuilder();
+        drain.getSetDrainingBuilder().setNode("us-a").setDraining(true);
 
-        assertEquals("", refusal(planner, create("chat", 4)));
-        assertEquals(List.of(create("chat", 4)), log);
+        assertTrue(refusal(planner, create("chat", 4)).startsWith("feature level of the cluster: 7 (expected: 8 for"));
+        assertEquals("", refusal(planner, drain.build()));
+        assertEquals(List.of(drain.build()), log);
     }
 
     @Test
@@ -94,19 +106,6 @@ final class CommandPlannerTest {
     }
 
     @Test
-    void aMoveOntoAFullNodeIsRefused() {
-        ControlMachine machine =
-                machine(node -> node.setReplicasMax(node.getNode().equals("us-b") ? 2 : 0));
-        CommandPlanner planner = planner(machine);
-        assertEquals("", refusal(planner, create("chat", 4)));
-
-        ControlCommand.Builder move = ControlCommand.newBuilder();
-        move.getMoveReplicasBuilder().setNode("us-a");
-
-        assertTrue(refusal(planner, move.build()).startsWith("replicas on node us-b: 4 (expected: at most 2)"));
-    }
-
-    @Test
     void aClusterAboveItsBudgetCanStillChangeNamespaces() {
         ControlMachine machine = machine(node -> node.setReplicasMax(1));
         assertNull(machine.apply(1, create("chat", 4)));
@@ -142,7 +141,11 @@ final class CommandPlannerTest {
         List<NodeRecord> nodes = PlacementTest.nodes("us/a", "us/b", "eu/a", "ap/a").stream()
                 .map(node -> change.apply(node.toBuilder()).build())
                 .toList();
-        return new ControlMachine(ControlBirth.of("test", nodes, REGIONS).state(), REGIONS);
+        return new ControlMachine(
+                ControlBirth.of("test", nodes, REGIONS).state().toBuilder()
+                        .setFeatureLevel(FeatureLevel.SERVED)
+                        .build(),
+                REGIONS);
     }
 
     private CommandPlanner planner(ControlMachine machine) {
@@ -156,10 +159,10 @@ final class CommandPlannerTest {
         });
     }
 
-    private static ControlCommand atLevelTwo(ControlCommand command) {
+    private static ControlCommand atServedLevel(ControlCommand command) {
         ControlCommand.Builder changed = command.toBuilder();
         if (command.hasRegisterNode()) {
-            changed.getRegisterNodeBuilder().getNodeBuilder().setFeatureLevel(2);
+            changed.getRegisterNodeBuilder().getNodeBuilder().setFeatureLevel(FeatureLevel.SERVED);
         }
         return changed.build();
     }

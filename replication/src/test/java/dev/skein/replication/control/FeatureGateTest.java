@@ -38,7 +38,7 @@ final class FeatureGateTest {
         assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, refusal.getReason());
         assertEquals(
                 "feature level of the cluster: 1 (expected: 2 for idle); "
-                        + "held back by eu-a: upgrade, or raise node.featureLevelMax",
+                        + "held back by eu-a, which must run this release without a lower node.featureLevelMax",
                 refusal.getText());
     }
 

@@ -33,7 +33,7 @@ class NamespaceLifecycleTest {
                             List.of("us"))
                     .state()
                     .toBuilder()
-                    .setFeatureLevel(FeatureLevel.DELETION)
+                    .setFeatureLevel(FeatureLevel.SERVED)
                     .build(),
             List.of("us"));
     private final CommandPlanner planner = new CommandPlanner(machine, this::append);
@@ -118,17 +118,6 @@ class NamespaceLifecycleTest {
         assertNull(finish("first"));
         assertNull(create("chat", "first"));
         assertFalse(chat().getRestoring());
-    }
-
-    @Test
-    void deletingAndRestoringNeedTheirFeatureLevel() {
-        create("chat", "");
-        machine.load(machine.state().toBuilder()
-                .setFeatureLevel(FeatureLevel.DELETION - 1)
-                .build());
-
-        assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, delete(0));
-        assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, create("copy", "first"));
     }
 
     @Test

@@ -40,7 +40,6 @@ final class PlannedCommandsTest {
 
     @Test
     void anAlterationLeavesItsMovesToTheBalancerAndCanBeTakenBack() {
-        state = state.toBuilder().setFeatureLevel(FeatureLevel.COMBINED).build();
         apply(create(chat().setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)));
         List<ShardPlacement> before = namespace().getPlacementsList();
 
@@ -103,16 +102,6 @@ final class PlannedCommandsTest {
         assertEquals(
                 Reason.REASON_SURVIVAL_GOAL_UNMET,
                 refusal(create(chat().addRegions("eu"))).getReason());
-    }
-
-    @Test
-    void residencyAndAutomaticHomesNeedTheirLevel() {
-        ControlState old =
-                state.toBuilder().setFeatureLevel(FeatureLevel.DELETION).build();
-        for (ControlCommand.Builder command : List.of(create(chat().setAutoHome(true)), alter(restrictedTo("eu")))) {
-            var refused = assertThrows(ReplicationException.class, () -> FeatureGate.require(old, command.build()));
-            assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, refused.error().getReason());
-        }
     }
 
     @Test
@@ -214,7 +203,7 @@ final class PlannedCommandsTest {
 
     private static ControlState cluster(String... places) {
         return ControlBirth.of("test", PlacementTest.nodes(places), REGIONS).state().toBuilder()
-                .setFeatureLevel(FeatureLevel.ELASTIC)
+                .setFeatureLevel(FeatureLevel.SERVED)
                 .build();
     }
 

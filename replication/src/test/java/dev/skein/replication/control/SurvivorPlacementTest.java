@@ -72,7 +72,7 @@ class SurvivorPlacementTest {
     }
 
     @Test
-    void aRegionNamespaceKeepsItsGoalAndGrowsAgainWithTheControlGroup() {
+    void aRegionNamespaceKeepsItsGoalAndNewNodesAreNotFenced() {
         ControlMachine machine = cluster(SurvivalGoal.SURVIVAL_GOAL_REGION);
         ControlState state = lose(machine, "", node -> !node.getRegion().equals("ap"));
         Namespace chat = state.getNamespaces(0);
@@ -80,8 +80,6 @@ class SurvivorPlacementTest {
         assertEquals(SurvivalGoal.SURVIVAL_GOAL_REGION, chat.getSpec().getSurvivalGoal());
         assertEquals(
                 Set.of("ap-a", "ap-b", "ap-c"), Set.copyOf(chat.getPlacements(1).getVotersList()));
-        assertFalse(SmallCluster.isOutgrown(chat, state.getNodesList()));
-        assertFalse(ControlVoters.canGrow(state, REGIONS));
 
         for (String region : List.of("us", "eu")) {
             apply(
@@ -90,8 +88,6 @@ class SurvivorPlacementTest {
                             .setRegisterNode(RegisterNode.newBuilder().setNode(node(region, "a")))
                             .build());
         }
-        assertTrue(SmallCluster.isOutgrown(chat, machine.state().getNodesList()));
-        assertTrue(ControlVoters.canGrow(machine.state(), REGIONS));
         assertFalse(machine.state().getNodesList().stream()
                 .anyMatch(node -> LostNodes.isFenced(state.getFencedList(), node)));
     }
@@ -124,7 +120,10 @@ class SurvivorPlacementTest {
             List<String> nodes =
                     state.getNodesList().stream().map(NodeRecord::getNode).toList();
             assertTrue(nodes.containsAll(state.getControlVotersList()), "seed " + seed);
-            assertFalse(ControlVoters.canGrow(state, REGIONS), "seed " + seed);
+            assertEquals(
+                    state.getControlVotersList(),
+                    ControlVoters.choose(state.getControlVotersList(), state.getNodesList(), REGIONS),
+                    "seed " + seed);
             for (Namespace namespace : state.getNamespacesList()) {
                 for (ShardPlacement shard : namespace.getPlacementsList()) {
                     assertTrue(shard.getVotersCount() > 0 && nodes.containsAll(shard.getVotersList()), "seed " + seed);

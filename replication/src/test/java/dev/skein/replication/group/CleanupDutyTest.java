@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard without traffic is cleaned up by its leader's timer. */
 final class CleanupDutyTest {
@@ -138,28 +140,38 @@ final class CleanupDutyTest {
         assertEquals(5, sweeps);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {INITIAL, BOUNDED_STATE, FeatureLevel.SUPPORTED})
+    void aBacklogOfOldMessagesGoesWhicheverLevelStoredIt(int level) {
+        shard.policy(level, Retention.newBuilder());
+        publish(3 * CleanupDuty.BUDGET);
+        shard.skip(Duration.ofHours(1).toMillis());
+
+        shard.policy(Retention.newBuilder().setAgeMs(60_000));
+        shard.run(2_000);
+
+        assertEquals(0, retained(ROOM));
+        assertProposesNothing();
+    }
+
     @Test
-    void aBacklogOfOldMessagesGoesAtEveryLevel() {
-        for (int level : new int[] {INITIAL, BOUNDED_STATE, FeatureLevel.SUPPORTED}) {
-            shard.policy(level, Retention.newBuilder());
-            publish(3 * CleanupDuty.BUDGET);
-            shard.skip(Duration.ofHours(1).toMillis());
+    void aLeaderProposesNothingBelowTheServedLevel() {
+        shard.policy(FeatureLevel.SERVED - 1, Retention.newBuilder().setAgeMs(60_000));
+        publish(10);
+        shard.skip(Duration.ofHours(1).toMillis());
 
-            shard.policy(level, Retention.newBuilder().setAgeMs(60_000));
-            shard.run(2_000);
-
-            assertEquals(0, retained(ROOM), "level " + level);
-            assertProposesNothing();
-        }
+        assertProposesNothing();
+        assertEquals(10, retained(ROOM));
     }
 
     @Test
     void besidePublishesABacklogGoesInSmallRounds() {
         shard.policy(BOUNDED_STATE, Retention.newBuilder());
         publish(3 * CleanupDuty.BUDGET);
+        shard.policy(Retention.newBuilder());
         shard.run(LedShard.TICK_MILLIS);
         shard.skip(Duration.ofHours(1).toMillis());
-        shard.policy(BOUNDED_STATE, Retention.newBuilder().setAgeMs(60_000));
+        shard.policy(Retention.newBuilder().setAgeMs(60_000));
 
         for (int tick = 0; tick < 30; tick++) {
             publish(10);
@@ -177,7 +189,7 @@ final class CleanupDutyTest {
         publish(8 * CleanupDuty.BUDGET);
         shard.skip(Duration.ofHours(1).toMillis());
         shard.stepNanos = CleanupDuty.ROUND_NANOS_MAX / 2;
-        shard.policy(BOUNDED_STATE, Retention.newBuilder().setAgeMs(60_000));
+        shard.policy(Retention.newBuilder().setAgeMs(60_000));
 
         long largestRound = 0;
         for (int tick = 0; tick < 10; tick++) {
@@ -190,25 +202,29 @@ final class CleanupDutyTest {
         assertEquals(0, retained(ROOM));
     }
 
-    @Test
-    void expiredIdsAndSilentProducersLeaveAQuietShardAtBothLevels() {
-        for (int level : new int[] {INITIAL, BOUNDED_STATE}) {
-            shard.policy(level, Retention.newBuilder().setAgeMs(60_000));
-            for (int i = 0; i < 200; i++) {
-                MessageBody body =
-                        MessageBody.newBuilder().setMessageId("id" + i).build();
-                shard.publish(PublishSection.newBuilder()
-                        .setProducer(ByteString.copyFrom(ByteBuffer.allocate(16).putInt(0, i)))
-                        .setFirstSequence(1)
-                        .addChannels(messages(ROOM, 0).addMessages(body.toByteString())));
-            }
-            shard.restart();
-            shard.skip(Limits.PRODUCER_IDLE_MS_MAX);
-            shard.run(15_000);
-
-            assertEquals(Map.of('H', 1, 'M', 1), shard.rows(), "level " + level);
-            assertProposesNothing();
+    @ParameterizedTest
+    @ValueSource(ints = {INITIAL, BOUNDED_STATE, FeatureLevel.SUPPORTED})
+    void expiredIdsAndSilentProducersLeaveAQuietShardWhicheverLevelStoredThem(int level) {
+        shard.policy(level, Retention.newBuilder().setAgeMs(60_000));
+        for (int i = 0; i < 200; i++) {
+            MessageBody body = MessageBody.newBuilder().setMessageId("id" + i).build();
+            shard.publish(PublishSection.newBuilder()
+                    .setProducer(ByteString.copyFrom(ByteBuffer.allocate(16).putInt(0, i)))
+                    .setFirstSequence(1)
+                    .addChannels(messages(ROOM, 0).addMessages(body.toByteString())));
         }
+        shard.policy(Retention.newBuilder().setAgeMs(60_000));
+        shard.restart();
+        shard.skip(Limits.PRODUCER_IDLE_MS_MAX);
+        shard.run(15_000);
+
+        // The rest is erasure's work and the indexes' own state.
+        assertEquals(
+                level < FeatureLevel.COMBINED
+                        ? Map.of('H', 1, 'M', 1, 'W', 1, 'Y', 1, 'd', 1, 's', 1)
+                        : Map.of('H', 1, 'M', 1, 'd', 1, 'x', 1),
+                shard.rows());
+        assertProposesNothing();
     }
 
     private void assertProposesNothing() {

@@ -96,6 +96,10 @@ final class LedShard extends ProposalLog implements AutoCloseable {
                 .setFeatureLevel(level)
                 .setRetention(retention)
                 .build();
+        if (level < FeatureLevel.SERVED) {
+            // As the leader of an earlier release did. The duties of this one do nothing at such a level.
+            proposer.proposePolicy(policy, term);
+        }
         run(TICK_MILLIS);
     }
 

@@ -1,6 +1,5 @@
 package dev.skein.replication.group;
 
-import static dev.skein.core.FeatureLevel.BOUNDED_STATE;
 import static dev.skein.core.FeatureLevel.INITIAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -51,12 +50,9 @@ final class SimulatedYearTest {
             Map.entry('M', 1),
             Map.entry('H', (IDLE_DAYS + 1) * BURSTS + 1),
             Map.entry('E', (AGE_DAYS * BURSTS + 1) * PUBLISHES),
-            Map.entry('R', (AGE_DAYS * BURSTS + 1) * PUBLISHES / 16 + 1),
             Map.entry('P', PRODUCER_DAYS * BURSTS + 2),
             Map.entry('Q', PRODUCER_DAYS * BURSTS + 2),
             Map.entry('S', PRODUCER_DAYS * BURSTS + 2),
-            Map.entry('I', PUBLISHES),
-            Map.entry('X', PUBLISHES),
             Map.entry('x', PUBLISHES + 1),
             Map.entry('s', 8),
             Map.entry('d', 1),
@@ -85,7 +81,7 @@ final class SimulatedYearTest {
         shard.policy(INITIAL, retention);
         for (int day = 0; day < DAYS; day++) {
             if (day == UPGRADE_DAY) {
-                shard.policy(BOUNDED_STATE, retention.setForgetChannelsAfterMs(IDLE_DAYS * DAY));
+                shard.policy(FeatureLevel.SERVED, retention.setForgetChannelsAfterMs(IDLE_DAYS * DAY));
             }
             if (day >= DAYS / 2 && shard.machine.featureLevel() < FeatureLevel.SUPPORTED) {
                 shard.policy(FeatureLevel.SUPPORTED, retention);

@@ -13,6 +13,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class FeatureLevelIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
+    private static final int SERVED = FeatureLevel.SERVED;
     private static final int NEWEST = FeatureLevel.SUPPORTED;
     private static final List<String> NODES = List.of("us-a", "eu-a", "ap-a");
     private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
@@ -51,33 +53,49 @@ final class FeatureLevelIT {
 
     @Test
     void aStaleReportNeitherRaisesTheLevelNorMarksADirectory() throws Exception {
-        try (TestCluster cluster = cluster().featureLevelMax("eu-a", 1).startAll()) {
-            eventually("ap-a reports its level", () -> reported(cluster, "ap-a") == NEWEST);
+        try (TestCluster cluster = cluster().featureLevelMax("eu-a", SERVED).startAll()) {
+            createShard(cluster);
             cluster.stop("ap-a");
             cluster.stop("eu-a");
-            cluster.featureLevelMax("eu-a", 2).start("eu-a");
-            eventually("all reports say 2", () -> FeatureGate.reportedByAll(state(cluster)) == 2);
-            createShard(cluster);
+            cluster.featureLevelMax("eu-a", NEWEST).start("eu-a");
+            eventually("all report the newest level", () -> FeatureGate.reportedByAll(state(cluster)) == NEWEST);
 
             // It comes back rolled back, and is connected before its new report is committed.
-            cluster.featureLevelMax("ap-a", 1).start("ap-a");
-            eventually("ap-a reports 1", () -> reported(cluster, "ap-a") == 1);
+            cluster.featureLevelMax("ap-a", SERVED).start("ap-a");
+            eventually("ap-a reports its level", () -> reported(cluster, "ap-a") == SERVED);
             cluster.awaitEqualReplicas(SHARD);
-            assertEquals(1, FeatureGate.level(state(cluster)));
-            NODES.forEach(node -> assertEquals("skein-storage 1", mark(cluster, node)));
+            assertEquals(SERVED, FeatureGate.level(state(cluster)));
+            NODES.forEach(node -> assertEquals("skein-storage " + SERVED, mark(cluster, node)));
 
             cluster.stop("ap-a");
-            cluster.featureLevelMax("ap-a", 2).start("ap-a");
-            eventually("level 2", () -> FeatureGate.level(state(cluster)) == 2);
-            NODES.forEach(node -> assertEquals("skein-storage 2", mark(cluster, node)));
-
-            for (String node : List.of("eu-a", "ap-a")) {
-                assertEquals(2, FeatureGate.level(state(cluster)));
-                cluster.stop(node);
-                cluster.featureLevelMax(node, NEWEST).start(node);
-            }
+            cluster.featureLevelMax("ap-a", NEWEST).start("ap-a");
             eventually("the newest level", () -> FeatureGate.level(state(cluster)) == NEWEST);
             NODES.forEach(node -> assertEquals("skein-storage " + NEWEST, mark(cluster, node)));
+        }
+    }
+
+    @Test
+    void whileANodeReportsAnOldLevelNothingIsCreatedAndRollbackStaysOpen() throws Exception {
+        try (TestCluster cluster = cluster().featureLevelMax("eu-a", SERVED - 1).startAll()) {
+            eventually("all have reported", () -> FeatureGate.reportedByAll(state(cluster)) == SERVED - 1);
+            ControlCommand create = ControlCommand.newBuilder()
+                    .setCreateNamespace(NamespaceSpec.newBuilder().setName("chat"))
+                    .build();
+
+            eventually(
+                    "the leader names the node",
+                    () -> NODES.stream()
+                            .anyMatch(node -> cluster.node(node)
+                                    .proposeControl(create)
+                                    .handle((_, refusal) -> String.valueOf(refusal))
+                                    .join()
+                                    .contains("held back by " + cluster.id("eu-a") + ", which")));
+            assertEquals(0, state(cluster).getNamespacesCount());
+            NODES.forEach(node -> assertEquals("skein-storage 1", mark(cluster, node)));
+
+            cluster.stop("eu-a");
+            cluster.featureLevelMax("eu-a", NEWEST).start("eu-a");
+            createShard(cluster);
         }
     }
 

@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.DeleteNamespace;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.jraft.GroupNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +28,7 @@ class NamespaceLifecycleIT {
     @Test
     void aDeletedNameIsUsedAgainAlsoByANodeThatWasDown(@TempDir Path directory) throws IOException {
         try (TestCluster cluster = new TestCluster(directory, "us/a", "us/b", "us/c").startAll()) {
-            eventually("level 4", () -> FeatureGate.level(cluster.node("us-a").control()) >= FeatureLevel.DELETION);
+            cluster.awaitNewestLevel();
             cluster.createNamespace(chat(2));
             long firstEpoch = publish(cluster, "old", "older");
             eventually("us-c has the messages", () -> cluster.holds("us-c", SHARD, 2));

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.RecoverRequest;
@@ -19,7 +18,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
-import dev.skein.replication.control.FeatureGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -146,7 +144,7 @@ class RecoveryIT {
     }
 
     private static void createChat(TestCluster cluster, SurvivalGoal goal) {
-        eventually("level 4", () -> FeatureGate.level(cluster.node("us-a").control()) >= FeatureLevel.DELETION);
+        cluster.awaitNewestLevel();
         cluster.createNamespace(NamespaceSpec.newBuilder()
                 .setName("chat")
                 .setShards(1)

@@ -13,13 +13,15 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.client.v1.Receipt;
+import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.ReplicaReport;
@@ -420,10 +422,8 @@ class ReplicationNodeIT {
     @Test
     void aShardKeepsItsQuorumWhenItsMembersRestartWhileItMoves() throws Exception {
         String[] old = {"us-a", "us-b", "us-c"};
-        // From level 7 on, a move to a node that is down does not begin.
-        try (TestCluster cluster = new TestCluster(directory, "us/a", "us/b", "us/c", "eu/a", "eu/b", "eu/c")
-                .featureLevelMax("us-a", FeatureLevel.CONSUMER_GROUPS)
-                .startAll()) {
+        try (TestCluster cluster =
+                new TestCluster(directory, "us/a", "us/b", "us/c", "eu/a", "eu/b", "eu/c").startAll()) {
             cluster.createNamespace(NamespaceSpec.newBuilder()
                     .setName("chat")
                     .setShards(1)
@@ -431,9 +431,26 @@ class ReplicationNodeIT {
                     .setHomeRegion("us")
                     .build());
             assertEquals(1, serialOf(cluster, 1, "before"));
+            // The balancer would not begin a move to a node that is down.
+            ControlCommand.Builder pause = ControlCommand.newBuilder();
+            pause.getConfigureBalancerBuilder().setPaused(true);
+            cluster.propose(pause);
             cluster.stop("eu-c");
-            cluster.alterNamespace(
-                    AlterNamespaceRequest.newBuilder().setName("chat").setHomeRegion("eu"));
+            Namespace chat = cluster.node("us-a").control().getNamespaces(0);
+            ShardPlacement.Builder from =
+                    chat.getPlacements(0).toBuilder().clearBirthVoters().clearBirthLearners();
+            ControlCommand.Builder move = ControlCommand.newBuilder();
+            move.getMoveShardsBuilder()
+                    .addMovesBuilder()
+                    .setNamespace("chat")
+                    .setEpoch(chat.getEpoch())
+                    .setVersion(chat.getVersion())
+                    .setFrom(from)
+                    .getToBuilder()
+                    .addAllVoters(Stream.of("eu-a", "eu-b", "eu-c")
+                            .map(node -> cluster.id(node).value())
+                            .toList());
+            cluster.propose(move);
             eventually(
                     "all know",
                     () -> Stream.of(old)

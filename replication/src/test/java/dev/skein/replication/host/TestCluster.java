@@ -489,7 +489,6 @@ final class TestCluster implements AutoCloseable {
         FileTree.delete(directoryOf(node));
     }
 
-    /** A shard that is created earlier gets the level later, in a log entry of its own. */
     void awaitNewestLevel() {
         members.forEach((node, member) -> eventually(
                 "the newest feature level on " + node,

@@ -154,7 +154,8 @@ class TopologyIT {
     private TestCluster elastic() throws Exception {
         TestCluster cluster = new TestCluster(directory, "us/a", "eu/a", "ap/a").startAll();
         FOUNDERS.forEach(node -> eventually(
-                "level 5 on " + node, () -> cluster.node(node).control().getFeatureLevel() >= FeatureLevel.ELASTIC));
+                "the newest level on " + node,
+                () -> cluster.node(node).control().getFeatureLevel() == FeatureLevel.SUPPORTED));
         return cluster;
     }
 

@@ -1,6 +1,5 @@
 package dev.skein.server.access;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.control.KeyBindings;
@@ -19,31 +18,23 @@ import org.slf4j.LoggerFactory;
  * What this node knows of keys and revocations at one moment. Immutable; a newer one replaces it.
  *
  * @param known whether the control group has been heard of
- * @param featureLevel of the cluster
  * @param keys what each API key gives, by its id
  * @param revocations the revoked tokens and users
  * @param configured the API keys of the configuration
  */
-record AccessState(
-        boolean known, int featureLevel, Map<String, Grant> keys, Revocations revocations, ConfiguredKeys configured) {
+record AccessState(boolean known, Map<String, Grant> keys, Revocations revocations, ConfiguredKeys configured) {
 
-    static final AccessState NOTHING =
-            new AccessState(false, FeatureLevel.INITIAL, Map.of(), Revocations.NONE, ConfiguredKeys.NONE);
+    static final AccessState NOTHING = new AccessState(false, Map.of(), Revocations.NONE, ConfiguredKeys.NONE);
 
     private static final Logger log = LoggerFactory.getLogger(AccessState.class);
 
     AccessState with(ControlState control) {
         boolean heard = control.getVersion() > 0;
-        return new AccessState(
-                heard,
-                FeatureLevel.of(control.getFeatureLevel()),
-                grants(control),
-                Revocations.of(control),
-                configured);
+        return new AccessState(heard, grants(control), Revocations.of(control), configured);
     }
 
     AccessState with(ConfiguredKeys newer) {
-        return new AccessState(known, featureLevel, keys, revocations, newer);
+        return new AccessState(known, keys, revocations, newer);
     }
 
     /** Why a grant given earlier is taken back, or null. */

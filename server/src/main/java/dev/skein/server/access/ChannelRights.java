@@ -8,7 +8,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.EdgeClients;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -132,20 +131,6 @@ public final class ChannelRights {
     /** Whether the caller builds its own sections and may not act for others. The gateway names its clients itself. */
     boolean sendsAsItself() {
         return gateway == null && !new ChangeRights(caller).isService();
-    }
-
-    /** Whether the caller's message and request ids are kept apart from those of others. */
-    public boolean hasOwnIds() {
-        return isUser() && access.state().featureLevel() >= FeatureLevel.IDENTITY;
-    }
-
-    /** Whether the node names such a caller in each message of a section. */
-    boolean needsAuthor(SectionView section) {
-        boolean changes = section.parts() > 0 && hasChanges(section.channel(0));
-        // A producer's retry must have the same bytes at a node of an earlier release.
-        boolean asEarlierReleases =
-                !section.producer().isEmpty() && access.state().featureLevel() < FeatureLevel.IDENTITY;
-        return changes || !asEarlierReleases;
     }
 
     /**

@@ -66,10 +66,9 @@ public record PublishPermit(
             return asSent;
         }
         try {
-            boolean authored = caller.rights().needsAuthor(sent);
-            SectionView section = authored ? withAuthor(sent, caller) : sent;
+            SectionView section = withAuthor(sent, caller);
             return new PublishPermit(
-                    withOwner(section, caller), caller.holder(), caller.address(), asSent.writer, authored, null);
+                    withOwner(section, caller), caller.holder(), caller.address(), asSent.writer, true, null);
         } catch (InvalidProtocolBufferException malformed) {
             return asSent.deniedBy(Errors.of(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section")));
@@ -130,7 +129,7 @@ public record PublishPermit(
     private static SectionView withAuthor(SectionView sent, Caller caller) throws InvalidProtocolBufferException {
         Section.Builder section = Section.parseFrom(sent.bytes()).toBuilder();
         String user = caller.user();
-        boolean ownIds = caller.rights().hasOwnIds();
+        boolean ownIds = caller.rights().isUser();
         section.getChannelsBuilderList()
                 .forEach(part -> part.getMessagesBuilderList()
                         .forEach(message -> message.setUser(user)

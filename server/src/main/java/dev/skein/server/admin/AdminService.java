@@ -110,7 +110,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         this.view = view;
         this.transfer = transfer;
         this.drain = drain;
-        this.removal = new NodeRemoval(replication, control, view, drain);
+        this.removal = new NodeRemoval(replication, control, view);
         this.mint = mint;
         this.revoker = revoker;
         this.dumps = dumps;

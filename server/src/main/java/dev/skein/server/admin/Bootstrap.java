@@ -34,8 +34,6 @@ public final class Bootstrap {
 
     private static final long PAUSE_MILLIS_MIN = 100;
 
-    private static final int LEVEL_WAITS_MAX = 30;
-
     private final ClusterConfig cluster;
     private final Replication replication;
     private final BooleanSupplier hasControlState;
@@ -44,7 +42,6 @@ public final class Bootstrap {
     private final CountDownLatch complete = new CountDownLatch(1);
     private final Backoff backoff = Backoff.withoutJitter(Duration.ofMillis(200), Duration.ofSeconds(2));
     private String lastTold = "";
-    private int levelWaits;
 
     public Bootstrap(
             ClusterConfig cluster,
@@ -84,11 +81,14 @@ public final class Bootstrap {
     }
 
     private void step() {
-        Optional<NamespaceSpec> missing = missingNamespace(replication.control());
-        if (missing.isEmpty() && hasControlState.getAsBoolean()) {
-            warnOfMissingReplicas(replication.control());
+        ControlState state = replication.control();
+        Optional<NamespaceSpec> missing = missingNamespace(state);
+        if (!FeatureGate.serves(state)) {
+            again(PAUSE_MILLIS_MIN);
+        } else if (missing.isEmpty() && hasControlState.getAsBoolean()) {
+            warnOfMissingReplicas(state);
             complete.countDown();
-        } else if (missing.isPresent() && control.leads() && !awaitsFeatureLevel()) {
+        } else if (missing.isPresent() && control.leads()) {
             create(missing.get());
         } else {
             again(PAUSE_MILLIS_MIN);
@@ -102,13 +102,6 @@ public final class Bootstrap {
                         "namespace {} cannot survive the loss of a zone; add nodes until {} has three zones",
                         namespace.getSpec().getName(),
                         namespace.getSpec().getHomeRegion()));
-    }
-
-    /**
-     * Lets a new cluster's shards start at the newest level. A founding node that is absent delays them only briefly.
-     */
-    private boolean awaitsFeatureLevel() {
-        return FeatureGate.isAboutToRise(replication.control()) && levelWaits++ < LEVEL_WAITS_MAX;
     }
 
     private void create(NamespaceSpec namespace) {

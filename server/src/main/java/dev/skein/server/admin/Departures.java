@@ -32,7 +32,7 @@ public final class Departures implements Runnable {
         this.control = control;
         this.view = view;
         this.drain = drain;
-        this.removal = new NodeRemoval(replication, control, view, drain);
+        this.removal = new NodeRemoval(replication, control, view);
     }
 
     @Override

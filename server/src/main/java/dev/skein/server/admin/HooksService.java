@@ -1,6 +1,7 @@
 package dev.skein.server.admin;
 
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.HookReportsGrpc;
 import dev.skein.proto.admin.v1.HooksGrpc;
@@ -16,6 +17,7 @@ import dev.skein.proto.replication.v1.ChangeHooks;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.Reply;
 import io.grpc.BindableService;
@@ -45,6 +47,7 @@ public final class HooksService extends HooksGrpc.HooksImplBase {
     @Override
     public void removeHook(RemoveHookRequest request, StreamObserver<RemoveHookResponse> caller) {
         Reply.async(caller, () -> {
+            FeatureGate.require(replication.control(), FeatureLevel.SAFE_DEFAULTS, "required hooks");
             RequiredHook hook = request.getHook();
             if (!replication.control().getHooksList().contains(hook)) {
                 String shown = Printable.excerpt(hook.getEvent() + " " + hook.getChannels());

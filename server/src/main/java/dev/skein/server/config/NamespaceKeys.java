@@ -61,7 +61,7 @@ final class NamespaceKeys {
             .details("The part of a channel's name before the colon.");
     static final Option<Preset> PRESET = NAMESPACES.word("preset", Preset.NONE)
             .help("none, chat or live: other defaults for changes, payload, messageSizeMax and rooms.")
-            .details("See [Presets](changes.md#presets). Needs feature level 8.");
+            .details("See [Presets](changes.md#presets).");
     static final Option<Long> SHARD_COUNT = NAMESPACES.number("shards", 24, SHARDS.min, SHARDS.max)
             .help("Raft groups, fixed for ever. Higher: spreads load wider, costs idle load and memory.");
     static final Option<SurvivalGoal> SURVIVAL_GOAL = NAMESPACES.constant("survivalGoal", SURVIVAL_GOAL_ZONE)
@@ -105,10 +105,10 @@ final class NamespaceKeys {
             .help("Largest message. Higher: others wait longer behind it.");
     static final Option<PayloadFormat> PAYLOAD = NAMESPACES.constant("payload", PayloadFormat.PAYLOAD_FORMAT_ANY)
             .help("any, json or json_object: what every publisher must send. Choose json where browsers subscribe.")
-            .details("A payload that is not JSON disconnects a JSON client. Needs feature level 3.");
+            .details("A payload that is not JSON disconnects a JSON client.");
     static final Option<Boolean> CHANGES = NAMESPACES.value("changes", false, ValueType.FLAG)
             .help("Edits, appends, reactions and read markers. Costs a row in the store for each message.")
-            .details("It cannot be switched off, or combined with `latestPerKey`. Needs feature level 7.");
+            .details("It cannot be switched off, or combined with `latestPerKey`.");
 
     static final Option<String> ROOMS = NAMESPACES.add(RoomKeys.ROOMS);
 

@@ -375,7 +375,7 @@ final class Options {
             .byDefault("8 for each MiB of heap, and at most 4096")
             .help("Shard replicas that may be placed on this node. Higher: more memory, heartbeats and start-up time.");
     static final Option<Long> FEATURE_LEVEL_MAX =
-            NODE.number("featureLevelMax", FeatureLevel.SUPPORTED, FeatureLevel.INITIAL, FeatureLevel.SUPPORTED)
+            NODE.number("featureLevelMax", FeatureLevel.SUPPORTED, FeatureLevel.SERVED, FeatureLevel.SUPPORTED)
             .help("Highest feature level that this node reports.")
             .help("Lower: rollback stays possible, new features stay off.");
 

@@ -13,7 +13,7 @@ final class RoomKeys {
 
     // spotless:off
     static final Option<String> ROOMS = Option.group("rooms")
-            .help("Limits for users, and how rooms keep their state; 0 means off, unless the key says otherwise. Needs feature level 8.");
+            .help("Limits for users, and how rooms keep their state; 0 means off, unless the key says otherwise.");
     static final Option<Long> CONNECTIONS = ROOMS.number("userConnectionsMax", 0, 0, Limits.USER_LIMIT_MAX)
             .help("Connections of a user on one node, if their token reaches this namespace.");
     static final Option<Long> WRITES = ROOMS.number("userWritesPerSecond", 0, 0, Limits.USER_LIMIT_MAX)

@@ -2,7 +2,6 @@ package dev.skein.server.consumer;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -88,14 +87,11 @@ public final class ConsumerGroups {
     /**
      * The control state of a cluster that has consumer groups.
      *
-     * @throws ReplicationException STARTING or FEATURE_LEVEL_TOO_LOW
+     * @throws ReplicationException STARTING
      */
     public ControlState state() {
         ControlState state = replication.control();
-        if (state.getVersion() == 0) {
-            throw new ReplicationException(Reason.REASON_STARTING, "the node has not received the control state yet");
-        }
-        FeatureGate.require(state, FeatureLevel.CONSUMER_GROUPS, "consumer groups");
+        FeatureGate.requireServing(state);
         return state;
     }
 
@@ -183,9 +179,7 @@ public final class ConsumerGroups {
     private GroupStart startAfter(List<Report> ends) {
         GroupStart.Builder start = GroupStart.newBuilder().setLatest(true);
         ends.forEach(report -> start.addAfterIndexes(end(report)));
-        if (FeatureGate.level(replication.control()) >= FeatureLevel.COMBINED) {
-            ends.forEach(report -> start.addAfterEpochs(report.response().getEpoch()));
-        }
+        ends.forEach(report -> start.addAfterEpochs(report.response().getEpoch()));
         return start.build();
     }
 

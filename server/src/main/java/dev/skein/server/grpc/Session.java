@@ -1,7 +1,6 @@
 package dev.skein.server.grpc;
 
 import dev.skein.core.Checks;
-import dev.skein.core.ProtocolVersions;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.Hello;
@@ -44,7 +43,7 @@ final class Session extends ClientStream {
     /** Answers piled up while the transport isn't ready; beyond them the client isn't heard. */
     private static final int ANSWERS_AHEAD_MAX = 8_192;
 
-    private static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 1);
+    private static final int VERSION = 1;
     private static final int CLIENT_ID_BYTES_MAX = 64;
 
     /** How long after its slot a client may take to move before its stream is ended. */
@@ -243,11 +242,10 @@ final class Session extends ClientStream {
     }
 
     private @Nullable Error refusal(Hello greeting) {
-        ProtocolVersions offered = ProtocolVersions.ofHello(greeting.getVersion(), greeting.getVersionMax());
-        if (VERSIONS.agreeWith(offered).isEmpty()) {
+        if (greeting.getVersion() != VERSION) {
             return Errors.of(
                     Reason.REASON_PROTOCOL_VIOLATION,
-                    Checks.text("hello.version", offered, "a range that includes " + VERSIONS));
+                    Checks.text("hello.version", greeting.getVersion(), String.valueOf(VERSION)));
         }
         int idBytes = greeting.getClientIdBytes().size();
         if (idBytes > CLIENT_ID_BYTES_MAX) {

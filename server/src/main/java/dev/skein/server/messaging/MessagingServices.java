@@ -142,7 +142,6 @@ public final class MessagingServices implements AutoCloseable {
         presence = new PresenceDesk(
                 new PresenceProposals(parts.replication, calls), shards, sources, reads, loops, parts.time);
         deleter = new ChannelDeleter(
-                parts.replication,
                 shards,
                 publishing.check(),
                 reads,

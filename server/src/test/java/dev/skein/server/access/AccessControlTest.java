@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
@@ -49,7 +50,8 @@ class AccessControlTest {
 
     private final HandClock time = new HandClock();
     private final KeyMint mint = new KeyMint(new Random(7), time);
-    private ControlState.Builder control = ControlState.newBuilder().setVersion(1);
+    private ControlState.Builder control =
+            ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED).setVersion(1);
     private AccessControl access;
 
     @BeforeEach

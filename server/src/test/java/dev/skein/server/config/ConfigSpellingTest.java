@@ -66,6 +66,7 @@ class ConfigSpellingTest {
                 "shards: 24 | shards: 2.4e1 | shards: 2.4e1 (expected: a whole number",
                 "shards: 24 | shards: 18446744073709551640 | (expected: a whole number",
                 "shards: 24 | shards: | shards: no value",
+                "data/us-a | `data/us-a\n  featureLevelMax: 7` | featureLevelMax: 7 (expected: a whole number, 8 to",
                 "shards: 24 | shards: 24, shards: 8 | duplicate key shards (first set on line 10)",
                 "shards: 24 | shards: 24, Shards: 8 | Shards: duplicate key",
                 "history: off | differences: off, delta: off | delta: duplicate key",

@@ -118,7 +118,7 @@ final class ConfigText {
               eventLoopThreads: 3
               sessionsMax: 1000
               replicasMax: 100
-              featureLevelMax: 2
+              featureLevelMax: 8
               shedding: {takesPerSecond: 50, tolerancePercent: 20, settled: 1m}
             """;
 

@@ -1,5 +1,6 @@
 package dev.skein.server.loopback;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
@@ -90,7 +91,10 @@ public final class LoopbackCluster implements AutoCloseable {
     }
 
     private ControlState control() {
-        ControlState.Builder state = ControlState.newBuilder().setVersion(1).setClusterId(LoopbackNode.CLUSTER_ID);
+        ControlState.Builder state = ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
+                .setVersion(1)
+                .setClusterId(LoopbackNode.CLUSTER_ID);
         ShardPlacement.Builder placement = ShardPlacement.newBuilder().setShard(0);
         nodes.values().forEach(node -> {
             state.addNodes(NodeRecord.newBuilder()

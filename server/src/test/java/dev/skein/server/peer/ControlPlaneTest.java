@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -131,14 +132,17 @@ class ControlPlaneTest {
         private final List<ControlCommand> proposed = new ArrayList<>();
         private final Deque<Reason> refusals = new ArrayDeque<>();
         private final List<Consumer<ControlState>> listeners = new ArrayList<>();
-        private ControlState state = ControlState.getDefaultInstance();
+        private ControlState state = ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED).build();
 
         void refuseNext(Reason reason) {
             refusals.add(reason);
         }
 
         void learn(long version) {
-            state = ControlState.newBuilder().setVersion(version).build();
+            state = ControlState.newBuilder()
+                    .setFeatureLevel(FeatureLevel.SERVED)
+                    .setVersion(version)
+                    .build();
             listeners.forEach(listener -> listener.accept(state));
         }
 

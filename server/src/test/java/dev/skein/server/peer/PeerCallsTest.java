@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
@@ -239,7 +240,8 @@ class PeerCallsTest {
     }
 
     private static ControlState state(boolean restoring) {
-        ControlState.Builder state = ControlState.newBuilder().setVersion(1);
+        ControlState.Builder state =
+                ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED).setVersion(1);
         Stream.of("self", "near", "middle", "far")
                 .forEach(node ->
                         state.addNodesBuilder().setNode(node).setRegion(node).setPeerAddress("127.0.0.1:1"));

@@ -1,6 +1,7 @@
 package dev.skein.server.simulation;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.testing.History;
 import dev.skein.core.testing.VirtualTime;
@@ -251,7 +252,10 @@ final class SimulatedWorld {
     }
 
     private static ControlState control() {
-        ControlState.Builder state = ControlState.newBuilder().setVersion(1).setClusterId(SimulatedNode.CLUSTER_ID);
+        ControlState.Builder state = ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
+                .setVersion(1)
+                .setClusterId(SimulatedNode.CLUSTER_ID);
         ShardPlacement.Builder placement = ShardPlacement.newBuilder().setShard(0);
         for (int i = 0; i < NODES; i++) {
             String node = "n" + i;

@@ -14,7 +14,9 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +79,25 @@ class SmallClusterIT {
 
         eventually(() -> assertTrue(skein(0, "history room").contains("first")));
         eventually(() -> skein(0, "namespaces update default --retention-age 30d"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aNewClusterServesOnceItsLastFounderHasJoined(@TempDir Path data) {
+        TestNodes founders =
+                new TestNodes(data, "[{name: default, shards: 1}]", "us-a", "us-b", "us-c", "us-d").withUniqueNames();
+        nodes.addAll(TestNodes.startAll(Stream.of("us-a", "us-b", "us-c").map(founders::text)));
+        String held = "feature level 1; held back by "
+                + founders.config("us-d").node().self().id() + "\n";
+
+        eventually(() -> {
+            String status = skein(1, "status --check=available");
+            assertTrue(status.contains("clients are served from feature level 8 on; the cluster has " + held), status);
+        });
+
+        nodes.add(SkeinServer.start(founders.config("us-d")));
+        eventually(() -> skein(0, "status --check=available"));
+        eventually(() -> skein(0, "publish room first"));
     }
 
     private String skein(int exitCode, String command) {

@@ -14,7 +14,6 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceContents;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.PlanQuery;
 import dev.skein.client.admin.PlanReport;
 import dev.skein.client.admin.ReplicaRow;
@@ -79,13 +78,6 @@ public final class AdminRequests implements Admin {
     /** The node first waits for every other node's report, which can take longer than one attempt may. */
     private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(30);
 
-    private record Feature(int level, String name) {}
-
-    private static final Feature CHANGES = new Feature(FeatureLevel.COMBINED, "the namespace option changes");
-    private static final Feature PRESET = new Feature(FeatureLevel.SAFE_DEFAULTS, "adopting a preset");
-    private static final Feature RESIDENCY = new Feature(5, "data residency or an automatic home region");
-    private static final Feature PARTIAL_CHANGE = new Feature(7, "changing single retention or presence settings");
-
     private final AdminCalls calls;
 
     public AdminRequests(Requests requests, Executor callbacks, Duration timeout, Optional<String> endpoint) {
@@ -97,13 +89,9 @@ public final class AdminRequests implements Admin {
         var request = CreateNamespaceRequest.newBuilder()
                 .setSpec(AdminValues.spec(spec))
                 .build();
-        return whenUnderstood(
-                        !spec.regions().isEmpty() || spec.autoHome() || spec.changes(),
-                        spec.changes() ? CHANGES : RESIDENCY,
-                        () -> this.<dev.skein.proto.admin.v1.Namespace>send(
-                                false,
-                                (channel, millis, answer) ->
-                                        stub(channel, millis).createNamespace(request, answer)))
+        return this.<dev.skein.proto.admin.v1.Namespace>send(
+                        false,
+                        (channel, millis, answer) -> stub(channel, millis).createNamespace(request, answer))
                 .thenApply(AdminValues::namespace);
     }
 
@@ -161,48 +149,30 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<Namespace> alterNamespace(NamespaceChange change) {
         var request = AdminValues.change(change);
-        boolean partial = request.hasRetentionChange() || request.hasPresenceChange();
-        boolean adopts = change.preset().isPresent();
-        return whenUnderstood(
-                        adopts
-                                || change.enableChanges()
-                                || partial
-                                || request.getResidency().getRegionsCount() > 0,
-                        adopts ? PRESET : change.enableChanges() ? CHANGES : partial ? PARTIAL_CHANGE : RESIDENCY,
+        return whenPresetIsUnderstood(
+                        change,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
                                 true,
                                 (channel, millis, answer) ->
                                         stub(channel, millis).alterNamespace(request, answer)))
-                .thenApply(AdminValues::namespace)
-                .thenApply(altered -> requirePayload(change.payload(), altered));
+                .thenApply(AdminValues::namespace);
     }
 
-    /** A node of an earlier release would ignore the feature and report success, so the level is checked first. */
-    private <T> CompletableFuture<T> whenUnderstood(
-            boolean used, Feature feature, Supplier<CompletableFuture<T>> request) {
-        if (!used) {
+    /** A node of an earlier release would ignore the preset and report success, so the level is checked first. */
+    private <T> CompletableFuture<T> whenPresetIsUnderstood(
+            NamespaceChange change, Supplier<CompletableFuture<T>> request) {
+        if (change.preset().isEmpty()) {
             return request.get();
         }
         return status(false).thenCompose(status -> {
-            if (status.featureLevel() < feature.level()) {
+            if (status.featureLevel() < FeatureLevel.SAFE_DEFAULTS) {
                 throw Failures.of(Errors.of(
                         Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                        "feature level of the cluster: " + status.featureLevel() + " (expected: " + feature.level()
-                                + " for " + feature.name() + "); upgrade every node"));
+                        "feature level of the cluster: " + status.featureLevel() + " (expected: "
+                                + FeatureLevel.SAFE_DEFAULTS + " for adopting a preset); upgrade every node"));
             }
             return request.get();
         });
-    }
-
-    /** A node of an earlier release drops the option and reports success. */
-    private static Namespace requirePayload(PayloadFormat wanted, Namespace altered) {
-        boolean strict = wanted == PayloadFormat.JSON || wanted == PayloadFormat.JSON_OBJECT;
-        if (strict && altered.spec().payload() == PayloadFormat.DEFAULT) {
-            throw Failures.of(Errors.of(
-                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                    "payload was not changed: it needs feature level 3; upgrade every node"));
-        }
-        return altered;
     }
 
     @Override

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
-import dev.skein.core.ProtocolVersions;
 import dev.skein.core.SendWindow;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.LinkFrame;
@@ -132,9 +131,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
 
     /** Throws {@link IllegalArgumentException} unless the other end speaks a version that this one speaks. */
     static void checkVersions(LinkHello hello) {
-        ProtocolVersions ours = new ProtocolVersions(VERSION, VERSION);
-        ProtocolVersions theirs = ProtocolVersions.ofHello(hello.getVersion(), hello.getVersionMax());
-        Checks.check(ours.agreeWith(theirs).isPresent(), "link version", theirs, "a range that includes " + ours);
+        Checks.check(hello.getVersion() == VERSION, "link version", hello.getVersion(), String.valueOf(VERSION));
     }
 
     private LinkHello callersHello() {

@@ -1,7 +1,6 @@
 package dev.skein.server.admin.backup;
 
 import com.google.common.hash.Hashing;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
@@ -26,7 +25,6 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.RecordBackup;
 import dev.skein.replication.Replication;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
@@ -78,14 +76,14 @@ public final class BackupServices implements AutoCloseable {
         ControlState state = replication.control();
         BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder()
                 .setClusterId(context.clusterId())
-                .setRecordsBackups(FeatureGate.level(state) >= FeatureLevel.COMBINED)
+                .setRecordsBackups(true)
                 .setWithoutControlLeader(replication.controlLeader().isEmpty())
                 .setTimeMs(context.time().wallMillis())
                 .addAllGroups(GroupCopies.export(state, request.getNamespacesList()));
         response.getControlBuilder()
                 .setVersion(state.getVersion())
                 .addAllRecoveries(state.getRecoveriesList())
-                .setRecordsRecoveries(FeatureGate.level(state) >= FeatureLevel.CROWDS);
+                .setRecordsRecoveries(true);
         for (NodeRecord node : state.getNodesList()) {
             if (!node.getStorageId().isEmpty()) {
                 byte[] id = node.getStorageId().toByteArray();

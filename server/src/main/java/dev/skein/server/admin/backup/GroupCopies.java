@@ -2,7 +2,6 @@ package dev.skein.server.admin.backup;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
@@ -17,7 +16,6 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.GroupRules;
 import dev.skein.server.access.Caller;
 import dev.skein.server.admin.groups.GroupsService;
@@ -92,9 +90,7 @@ final class GroupCopies {
 
     /** A webhook begins paused: a copy of a namespace must not call the original's backend unasked. */
     private CreateGroupRequest accepted(CreateGroupRequest group, String namespace) {
-        FeatureGate.require(replication.control(), FeatureLevel.CONSUMER_GROUPS, "consumer groups");
         GroupSpec spec = GroupsService.complete(group.getSpec(), webhookAllow);
-        GroupsService.requireLevel(replication.control(), spec);
         Checks.check(
                 spec.getChannels().startsWith(namespace + ":"),
                 "channels",

@@ -1,7 +1,6 @@
 package dev.skein.server.admin.backup;
 
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.TokenRevocation;
@@ -17,7 +16,6 @@ import dev.skein.proto.replication.v1.RevocationList;
 import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.server.access.Caller;
 import dev.skein.server.peer.ControlPlane;
@@ -34,7 +32,7 @@ final class KeyCopies {
 
     private static final int RECORDS_PER_CALL_MAX = 64;
 
-    /** From feature level 7 on, the revocations of a call are one command. At least 4,096 fit. */
+    /** The revocations of a call are one command. At least 4,096 fit. */
     private static final int REVOCATION_BYTES_MAX = 768 << 10;
 
     private final Replication replication;
@@ -62,7 +60,7 @@ final class KeyCopies {
         Keys.Builder keys = Keys.newBuilder()
                 .addAllRevocations(request.getPaged() ? listing.ofCredentials() : listing.ofTokens())
                 .addAllErasedUsers(listing.ofErasedUsers())
-                .setRecordsErasures(FeatureGate.level(state) >= FeatureLevel.IDENTITY);
+                .setRecordsErasures(true);
         if (request.getPage() == 0 && !request.getWithoutKeys()) {
             for (StoredKey key : state.getKeysList()) {
                 keys.addKeysBuilder()
@@ -83,10 +81,8 @@ final class KeyCopies {
         keys.getKeysList()
                 .forEach(key -> require(caller -> caller.mayGrant(key.getKey().getCapabilitiesList())));
         ControlState state = replication.control();
-        boolean batched = FeatureGate.level(state) >= FeatureLevel.COMBINED;
-        int records = keys.getKeysCount() + (batched ? 0 : keys.getRevocationsCount());
-        Checks.check(
-                records <= RECORDS_PER_CALL_MAX, "keys and revocations", records, "at most " + RECORDS_PER_CALL_MAX);
+        int records = keys.getKeysCount();
+        Checks.check(records <= RECORDS_PER_CALL_MAX, "keys", records, "at most " + RECORDS_PER_CALL_MAX);
         List<String> revoked = keys.getKeysList().stream()
                 .map(key -> key.getKey().getId())
                 .filter(Revocations.of(state)::hasKey)
@@ -101,12 +97,10 @@ final class KeyCopies {
                 .filter(each -> each.getExpiresMs() == 0
                         || Math.max(each.getExpiresMs(), each.getUntilMs()) > time.wallMillis())
                 .toList();
-        if (batched && !needed.isEmpty()) {
+        if (!needed.isEmpty()) {
             commands.add(revocation(needed));
-        } else {
-            needed.forEach(each -> commands.add(revocation(each)));
         }
-        if (keys.getErasedUsersCount() > 0 && FeatureGate.level(state) >= FeatureLevel.IDENTITY) {
+        if (keys.getErasedUsersCount() > 0) {
             commands.add(revocation(keys.getErasedUsersList()));
         }
         return CompletableFuture.allOf(commands.stream().map(control::propose).toArray(CompletableFuture[]::new))
@@ -135,12 +129,6 @@ final class KeyCopies {
         int bytes = list.getSerializedSize();
         Checks.check(bytes <= REVOCATION_BYTES_MAX, "revocation bytes", bytes, "at most " + REVOCATION_BYTES_MAX);
         return ControlCommand.newBuilder().setImportRevocations(list);
-    }
-
-    private static ControlCommand.Builder revocation(TokenRevocation one) {
-        return one.getKeyId().isEmpty()
-                ? ControlCommand.newBuilder().setRevokeTokens(one)
-                : ControlCommand.newBuilder().setRevokeKey(one.getKeyId());
     }
 
     /** Checks a right besides the permission of the call. */

@@ -2,7 +2,6 @@ package dev.skein.server.admin.backup;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
@@ -60,7 +59,7 @@ final class Replicas {
     Namespace namespace(String name, long epoch, int shard) {
         ChannelName.checkNamespace(name);
         ControlState state = replication.control();
-        FeatureGate.require(state, FeatureLevel.DELETION, "backup and restore");
+        FeatureGate.requireServing(state);
         Namespace namespace = find(state, name)
                 .filter(found -> found.getEpoch() == epoch)
                 .orElseThrow(() -> new ReplicationException(

@@ -55,9 +55,6 @@ final class Restores {
                         && NamespaceRules.permits(wanted, wanted.getHomeRegion()));
         NamespaceSpec spec = NamespaceChecks.accepted(
                 foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted, regions);
-        FeatureGate.require(
-                replication.control(),
-                ControlCommand.newBuilder().setCreateNamespace(spec).build());
         if (Replicas.find(replication.control(), spec.getName()).isPresent() || request.getGroupsCount() > 0) {
             return resume(request);
         }
@@ -79,7 +76,7 @@ final class Restores {
 
     private CompletableFuture<BeginRestoreResponse> resume(BeginRestoreRequest request) {
         BeginRestoreResponse begun = begun(request, true);
-        if (request.getValidateOnly() || FeatureGate.level(replication.control()) < FeatureLevel.COMBINED) {
+        if (request.getValidateOnly()) {
             return CompletableFuture.completedFuture(begun);
         }
         var wanted = FinishRestoreRequest.newBuilder()

@@ -2,7 +2,6 @@ package dev.skein.server.admin.backup;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
@@ -15,7 +14,6 @@ import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.RememberedId;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
@@ -54,10 +52,6 @@ final class ShardImports {
     CompletableFuture<ImportResponse> here(ImportRequest request) {
         Namespace namespace = namespace(request);
         check(request, namespace);
-        if (request.getBatch().hasPending()) {
-            FeatureGate.require(
-                    replication.control(), FeatureLevel.COMBINED, "restoring the progress of consumer groups");
-        }
         return replicas.local(namespace, request.getShard())
                 .importBatch(request.getBatch())
                 .thenApply(through ->

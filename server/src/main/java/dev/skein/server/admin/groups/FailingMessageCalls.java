@@ -3,14 +3,12 @@ package dev.skein.server.admin.groups;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.FailingMessagesRequest;
 import dev.skein.proto.admin.v1.FailingMessagesResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.InspectShardRequest;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.consumer.ShardDefinitions;
 import dev.skein.wire.ChannelHash;
@@ -44,8 +42,6 @@ final class FailingMessageCalls {
 
     private CompletableFuture<FailingMessagesResponse> send(
             FailingMessagesRequest request, Function<FailingMessagesRequest, InspectShardRequest.Builder> action) {
-        // The console calls this without passing the gRPC port's check.
-        FeatureGate.require(groups.state(), FeatureLevel.COMBINED, "retrying or skipping messages");
         ChannelPattern pattern = ShardDefinitions.channels(groups.find(request.getName()));
         List<ShardId> shards = ShardDefinitions.shards(groups.state(), pattern);
         FailingMessagesRequest.Builder selection = request.toBuilder();

@@ -4,7 +4,6 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
@@ -25,12 +24,10 @@ import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
 import dev.skein.proto.admin.v1.UpdateGroupRequest;
 import dev.skein.proto.admin.v1.UpdateWebhookRequest;
-import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.GroupRules;
 import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.consumer.ConsumerGroups;
@@ -133,13 +130,7 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     public void updateWebhook(UpdateWebhookRequest request, StreamObserver<ConsumerGroup> caller) {
         GroupUpdate update =
                 GroupUpdate.newBuilder().setWebhook(request.getWebhook()).build();
-        Reply.async(
-                caller,
-                () -> change(
-                        request.getName(),
-                        group -> FeatureGate.level(groups.state()) >= FeatureLevel.COMBINED
-                                ? update(group, update)
-                                : replaceWebhook(group, request.getWebhook())));
+        Reply.async(caller, () -> change(request.getName(), group -> update(group, update)));
     }
 
     @Override
@@ -178,16 +169,6 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         return GroupSpecs.complete(known.build());
     }
 
-    /** Throws {@link ReplicationException} if some node of the cluster could not read these settings. */
-    public static void requireLevel(ControlState state, GroupSpec spec) {
-        if (ChannelPattern.isExtended(spec.getChannels())) {
-            FeatureGate.require(state, FeatureLevel.COMBINED, "these characters in a pattern");
-        }
-        if (WebhookRules.needsCombinedLevel(spec.getWebhook())) {
-            FeatureGate.require(state, FeatureLevel.COMBINED, "this host name in a webhook's URL");
-        }
-    }
-
     private ControlCommand.Builder update(ConsumerGroup group, GroupUpdate wanted) {
         GroupUpdate.Builder known = wanted.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         if (wanted.hasWebhook()) {
@@ -197,17 +178,6 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         GroupUpdate update = GroupSpecs.complete(group.getSpec(), known.build());
         requireNamespaceOf(update.getDeadLetterChannel());
         return GroupRules.update(group, update);
-    }
-
-    /** Before feature level 7, apply cannot merge. */
-    private ControlCommand.Builder replaceWebhook(ConsumerGroup group, WebhookSpec change) {
-        GroupSpec spec = group.getSpec();
-        requireWebhook(spec);
-        WebhookSpec webhook = WebhookRules.accept(
-                spec.getWebhook().toBuilder().mergeFrom(change).build(), webhookAllow);
-        GroupSpecs.checkTimeout(webhook, spec.getLeaseMs());
-        requireLevel(groups.state(), spec.toBuilder().setWebhook(webhook).build());
-        return GroupRules.updateWebhook(group, webhook);
     }
 
     private static void requireWebhook(GroupSpec spec) {
@@ -225,7 +195,6 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         GroupSpec spec = complete(wanted, webhookAllow);
         groups.requireNamespace(ChannelPattern.parse(spec.getChannels()).namespace());
         requireNamespaceOf(spec.getDeadLetterChannel());
-        requireLevel(state, spec);
         if (GroupRules.find(state, spec.getName()).isPresent()) {
             throw exists(spec);
         }

@@ -98,7 +98,7 @@ public final class ControlFeed {
                 open && state.getVersion() > 0 && replication.quarantined().isEmpty(),
                 Reason.REASON_STARTING,
                 "node " + context.id() + " has not joined the cluster yet");
-        FeatureGate.require(state, FeatureLevel.ELASTIC, "gateway-only nodes");
+        FeatureGate.requireServing(state);
         refuseUnless(
                 state.getNodesList().stream().noneMatch(node -> node.getNode().equals(gateway.getNode())),
                 Reason.REASON_DUPLICATE_NODE,

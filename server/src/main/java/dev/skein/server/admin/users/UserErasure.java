@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -113,7 +112,7 @@ public final class UserErasure {
             throw new ReplicationException(denied);
         }
         ControlState state = parts.messaging.parts().replication().control();
-        FeatureGate.require(state, FeatureLevel.COMBINED, "erasing a user");
+        FeatureGate.requireServing(state);
         int bytes = request.getUserBytes().size();
         Checks.check(
                 bytes >= 1 && bytes <= Limits.AUTHOR_BYTES_MAX,
@@ -203,9 +202,6 @@ public final class UserErasure {
 
     /** Backups copy the record, so that restoring an earlier state does not bring the user back. */
     private CompletableFuture<Void> recordErasure() {
-        if (FeatureGate.level(parts.messaging.parts().replication().control()) < FeatureLevel.IDENTITY) {
-            return CompletableFuture.completedFuture(null);
-        }
         ControlCommand.Builder command = ControlCommand.newBuilder();
         command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(user));
         return parts.control.propose(command);

@@ -1,7 +1,6 @@
 package dev.skein.server.admin.users;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeleteMessagesResponse;
@@ -120,8 +119,7 @@ record UserMessages(MessagingServices messaging, String user) {
                 .setKind(ChangeKind.CHANGE_KIND_DELETE)
                 .setEpoch(epoch)
                 .setModerator(true);
-        if (change.getKind() == ChangeKind.CHANGE_KIND_DELETE
-                && messaging.shards().featureLevel() >= FeatureLevel.CROWDS) {
+        if (change.getKind() == ChangeKind.CHANGE_KIND_DELETE) {
             // Readers that are behind still need the deletion, so one without a name takes its place.
             return announce(event, deletion.setTarget(change.getTarget()).setEvenIfGone(true))
                     .thenCompose(announced -> remove(event, epoch));

@@ -2,7 +2,6 @@ package dev.skein.server.audit.log;
 
 import com.codahale.metrics.Meter;
 import com.google.protobuf.Message;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.AuditEntry;
@@ -79,13 +78,13 @@ public final class AuditLog implements Audit, AutoCloseable {
         this.unrecorded = context.metrics().meter("audit.entries_unconfirmed");
     }
 
-    /** Call it once the data directory is open. Files are written from {@link FeatureLevel#DELETION} on. */
+    /** Call it once the data directory is open. No file is created before the cluster serves. */
     public void start() {
         if (local.exists()) {
             local.enable();
         }
         replication.onControl(state -> {
-            if (!local.isEnabled() && FeatureGate.level(state) >= FeatureLevel.DELETION) {
+            if (!local.isEnabled() && FeatureGate.serves(state)) {
                 local.enable();
             }
         });
@@ -180,7 +179,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private CompletableFuture<ReadAuditResponse> read(ReadAuditRequest request) {
         AuditSearch search = new AuditSearch(request);
         if (!local.isEnabled()) {
-            FeatureGate.require(replication.control(), FeatureLevel.DELETION, "the audit log");
+            FeatureGate.requireServing(replication.control());
         }
         CompletableFuture<List<String>> pulled =
                 request.getPageToken().isEmpty() ? copies.pullFromAll() : CompletableFuture.completedFuture(List.of());

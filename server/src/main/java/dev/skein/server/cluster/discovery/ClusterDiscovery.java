@@ -1,11 +1,11 @@
 package dev.skein.server.cluster.discovery;
 
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.DiscoverResponse;
 import dev.skein.replication.Replication;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.nodelog.StorageRefusedException;
 import dev.skein.replication.nodelog.datadir.StorageIdentity;
 import dev.skein.router.RouterNode;
@@ -109,13 +109,10 @@ public final class ClusterDiscovery {
     /** Keeps the directory, its stored copy and the router current until closed. Call it once the storage is open. */
     public AutoCloseable follow(Replication replication, RouterNode router, House house) {
 
-        // An unchanged file needs no copy, and below this level the directory must stay as earlier releases write it.
+        // An unchanged file needs no copy, and until the upgrade the directory stays as its release wrote it.
         boolean needed = !isDescribedByFile();
         PeerUpkeep upkeep = new PeerUpkeep(file.cluster().name(), directory, channels, memory, this::known);
-        upkeep.start(
-                house,
-                () -> !file.node().isGateway()
-                        && (needed || replication.control().getFeatureLevel() >= FeatureLevel.ELASTIC));
+        upkeep.start(house, () -> !file.node().isGateway() && (needed || FeatureGate.serves(replication.control())));
         house.every(ROUTER_MILLIS, () -> router.follow(directory.seeds(), directory.storageNodes()));
         return upkeep;
     }

@@ -1,7 +1,9 @@
 package dev.skein.server.cluster.health;
 
 import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberView;
 import dev.skein.server.messaging.session.SessionRegistry;
@@ -153,10 +155,10 @@ public final class Draining implements Consumer<Boolean> {
         applyToSessions();
     }
 
-    /** Until this node has received the control state, it knows no namespace and is not ready. */
+    /** The node is not ready until its control state shows a cluster that serves clients. */
     public synchronized void checkJoined() {
-        if (!joined && replication.control().getVersion() > 0) {
-            joined = true;
+        if (!joined) {
+            joined = FeatureGate.serves(replication.control());
             readiness.set(whyNotReady());
         }
     }
@@ -216,6 +218,10 @@ public final class Draining implements Consumer<Boolean> {
             return "isolated: this region cannot reach a majority of regions";
         } else if (nodeIsolated) {
             return "isolated: this node cannot reach a majority of nodes or any leader reliably";
+        }
+        ControlState state = replication.control();
+        if (state.getVersion() > 0 && !FeatureGate.serves(state)) {
+            return "starting: " + FeatureGate.notServing(state).getText();
         }
         return open && joined ? "" : Readiness.STARTING;
     }

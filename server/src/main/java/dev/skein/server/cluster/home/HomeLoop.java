@@ -1,7 +1,6 @@
 package dev.skein.server.cluster.home;
 
 import com.codahale.metrics.Meter;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.MoveShards;
@@ -13,6 +12,7 @@ import dev.skein.proto.replication.v1.SurveyResponse;
 import dev.skein.replication.Replication;
 import dev.skein.replication.balance.home.HomeAdvisor;
 import dev.skein.replication.balance.home.NetworkTracker;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.router.RouterNode;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
@@ -88,7 +88,7 @@ public final class HomeLoop implements Runnable {
 
     private boolean leads() {
         return replication.controlLeader().filter(context.id()::equals).isPresent()
-                && replication.control().getFeatureLevel() >= FeatureLevel.ELASTIC;
+                && FeatureGate.serves(replication.control());
     }
 
     /** The responses by node. A node that fails to respond is left out. */

@@ -1,6 +1,5 @@
 package dev.skein.server.cluster.status;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.ReplicaStatus;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.gossip.v1.ReplicaSummary;
@@ -181,7 +180,7 @@ final class Snapshot {
 
     /** Whether a storage node has been removed and stopped. Gossip remembers it for a day. */
     boolean wasRemoved(String node) {
-        return FeatureGate.level(control) >= FeatureLevel.ELASTIC
+        return FeatureGate.serves(control)
                 && !nodes.containsKey(node)
                 && isGone(node)
                 && member(node).filter(member -> member.record().getGateway()).isEmpty();

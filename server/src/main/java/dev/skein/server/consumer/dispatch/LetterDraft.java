@@ -2,7 +2,6 @@ package dev.skein.server.consumer.dispatch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.Header;
@@ -71,9 +70,9 @@ final class LetterDraft {
         }
     }
 
-    /** The watches that must be stored before the letter is, with their namespaces. None below feature level 7. */
+    /** The watches that must be stored before the letter is, with their namespaces. */
     Map<LetterWatch, Namespace> watches() {
-        return isLinked() ? watches : Map.of();
+        return watches;
     }
 
     /**
@@ -82,9 +81,7 @@ final class LetterDraft {
      */
     SectionView section(PublishCheck check, long nowMillis) {
         MessageBody.Builder labels = labels(!lineage.getRedacted());
-        if (isLinked()) {
-            labels.addHeaders(LetterFormat.header(lineage.build()));
-        }
+        labels.addHeaders(LetterFormat.header(lineage.build()));
         if (lineage.getExpiresMs() != 0) {
             labels.setTtlMs(Math.max(1, lineage.getExpiresMs() - nowMillis));
         }
@@ -148,8 +145,7 @@ final class LetterDraft {
                 .addHeaders(header("attempts", Integer.toString(letter.attempts())))
                 // A parser's error often quotes the payload.
                 .addHeaders(header("reason", withContent ? letter.reason() : "omitted"));
-        // A replica of an earlier release would take the author for the letter's owner.
-        if (withContent && state.getFeatureLevel() >= FeatureLevel.IDENTITY) {
+        if (withContent) {
             // With a client, readers would take the letter's headers for a hook's tags, which an edit drops.
             Authors.of(original)
                     .map(author -> author.toBuilder().clearClient().build())
@@ -178,11 +174,7 @@ final class LetterDraft {
                 letter.channel(),
                 letter.message().serial(),
                 letter.message().timeMillis());
-        return isLinked() ? LetterFormat.id(identity) : identity;
-    }
-
-    private boolean isLinked() {
-        return state.getFeatureLevel() >= FeatureLevel.COMBINED;
+        return LetterFormat.id(identity);
     }
 
     private String channel() {

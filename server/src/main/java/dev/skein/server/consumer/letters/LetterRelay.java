@@ -2,7 +2,6 @@ package dev.skein.server.consumer.letters;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeadLetterRelayGrpc;
 import dev.skein.proto.replication.v1.ProposeLettersRequest;
@@ -75,10 +74,9 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
 
     /** Whether the cluster may hold indexed letters: it has had a group, or it has a restored namespace. */
     static boolean isInUse(ControlState state) {
-        return state.getFeatureLevel() >= FeatureLevel.COMBINED
-                && (state.getGroupsVersion() > 0
-                        || state.getNamespacesList().stream()
-                                .anyMatch(each -> !each.getRestoreId().isEmpty()));
+        return state.getGroupsVersion() > 0
+                || state.getNamespacesList().stream()
+                        .anyMatch(each -> !each.getRestoreId().isEmpty());
     }
 
     /** Does not block. */

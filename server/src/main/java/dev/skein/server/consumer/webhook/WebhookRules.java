@@ -52,12 +52,6 @@ public final class WebhookRules {
                 .build();
     }
 
-    /** Whether the URL has a host, such as {@code my_app}, that nodes below feature level 7 cannot parse. */
-    public static boolean needsCombinedLevel(WebhookSpec spec) {
-        return !spec.getUrl().isEmpty()
-                && Destination.parse(spec.getUrl()).uri().getHost() == null;
-    }
-
     /** The settings without the secrets. */
     public static WebhookSpec redacted(WebhookSpec spec) {
         return spec.toBuilder().clearSecret().clearPreviousSecret().build();

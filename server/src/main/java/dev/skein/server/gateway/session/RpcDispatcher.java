@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiParticipantsRequest;
@@ -101,15 +100,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, Sessi
 
     private void publish(int commandId, RpcPublishRequest request) {
         requireChannel(request.getChannel());
-        ClientPublish publish =
-                ClientPublish.of(commandId, request, session.credential().user());
-        int level = parts.shards().featureLevel();
-        if (publish.numbering() != null && level < FeatureLevel.COMBINED) {
-            String text = Checks.text("feature level of the cluster", level, FeatureLevel.COMBINED + " for a producer");
-            session.client().refuse(commandId, Refusal.NOT_AVAILABLE.error(text));
-        } else {
-            asking.publish(publish);
-        }
+        asking.publish(ClientPublish.of(commandId, request, session.credential().user()));
     }
 
     private void history(int commandId, RpcHistoryRequest request) {

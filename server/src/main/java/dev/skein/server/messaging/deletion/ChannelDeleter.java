@@ -15,9 +15,7 @@ import dev.skein.proto.node.v1.RemoveMessagesRequest;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.replication.ChannelExtent;
-import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.PublishPermit;
@@ -43,20 +41,13 @@ public final class ChannelDeleter {
 
     private static final int REQUEST_ID_BYTES_MAX = 64;
 
-    private final Replication replication;
     private final ShardMap shards;
     private final PublishCheck publishCheck;
     private final ChannelReads reads;
     private final LeaderRemovals removals;
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
-    public ChannelDeleter(
-            Replication replication,
-            ShardMap shards,
-            PublishCheck publishCheck,
-            ChannelReads reads,
-            LeaderRemovals removals) {
-        this.replication = replication;
+    public ChannelDeleter(ShardMap shards, PublishCheck publishCheck, ChannelReads reads, LeaderRemovals removals) {
         this.shards = shards;
         this.publishCheck = publishCheck;
         this.reads = reads;
@@ -78,7 +69,7 @@ public final class ChannelDeleter {
         if (denied != null) {
             return refused(denied);
         }
-        long owner = caller != null && caller.rights().hasOwnIds() ? owner(request, caller) : 0;
+        long owner = caller != null && caller.rights().isUser() ? owner(request, caller) : 0;
         if (!request.hasNotice()) {
             return () -> delete(request, owner);
         }
@@ -154,7 +145,6 @@ public final class ChannelDeleter {
 
     private Located check(DeleteMessagesRequest request) {
         Located channel = shards.locate(request.getChannel());
-        FeatureGate.require(replication.control(), FeatureLevel.DELETION, "deleting messages");
         int idBytes = request.getRequestId().size();
         require(idBytes <= REQUEST_ID_BYTES_MAX, "request_id bytes", idBytes, "at most " + REQUEST_ID_BYTES_MAX);
         return channel;

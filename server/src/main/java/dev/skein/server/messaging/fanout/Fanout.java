@@ -1,7 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
 import com.codahale.metrics.MetricRegistry;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.error.v1.Error;
@@ -114,13 +113,12 @@ public final class Fanout implements AutoCloseable {
         return opened;
     }
 
-    /** Replicas of earlier releases cannot report totals, or what a removal means. */
+    /** Only a namespace with changes has summaries. */
     private Subscribe supported(Subscribe request, ChannelTail tail) {
         boolean isSupported = !request.hasSummaries()
-                || (shards.featureLevel() >= FeatureLevel.CROWDS
-                        && shards.namespace(tail.located().name().namespace())
-                                .filter(NamespaceFacts::changes)
-                                .isPresent());
+                || shards.namespace(tail.located().name().namespace())
+                        .filter(NamespaceFacts::changes)
+                        .isPresent();
         return isSupported ? request : request.toBuilder().clearSummaries().build();
     }
 

@@ -3,7 +3,6 @@ package dev.skein.server.messaging.fanout;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.PatternPosition;
@@ -16,10 +15,8 @@ import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
-import dev.skein.wire.Errors;
 import dev.skein.wire.PatternToken;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Checks and opens a node's pattern subscriptions. Thread-safe. */
@@ -57,10 +54,6 @@ public final class PatternSubscriptions {
             ChannelPattern pattern, SubscribePatternRequest request, Loop loop, PatternOutlet outlet) {
         NamespaceFacts namespace = shards.namespace(pattern.namespace())
                 .orElseThrow(() -> new ReplicationException(shards.unknown(pattern.namespace())));
-        requireLevel(FeatureLevel.CONSUMER_GROUPS, "pattern subscriptions");
-        if (ChannelPattern.isExtended(pattern.toString())) {
-            requireLevel(FeatureLevel.COMBINED, "these characters in a pattern");
-        }
         List<PatternPosition> positions =
                 request.hasResumeToken() ? positions(request.getResumeToken(), pattern, namespace) : List.of();
         PatternSubscription opened = new PatternSubscription(this, pattern, namespace, loop, outlet);
@@ -86,17 +79,6 @@ public final class PatternSubscriptions {
 
     int shardsFollowed() {
         return followed.get();
-    }
-
-    /** Below the level, another node may be of a release that cannot be polled. */
-    private void requireLevel(int needed, String feature) {
-        int level = shards.featureLevel();
-        if (level < needed) {
-            throw new ReplicationException(Errors.of(
-                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                    Checks.text("feature level of the cluster", level, needed + " for " + feature),
-                    Map.of("needed", String.valueOf(needed), "level", String.valueOf(level))));
-        }
     }
 
     private List<PatternPosition> positions(ByteString bytes, ChannelPattern pattern, NamespaceFacts namespace) {

@@ -43,7 +43,6 @@ final class BodyCheck {
     private final WireReader body;
     private @Nullable WireReader header;
     private boolean allNamed = true;
-    private boolean anyKeyed;
     private Change change = Change.getDefaultInstance();
 
     // Of the last body.
@@ -85,11 +84,6 @@ final class BodyCheck {
     /** The change of a section that has passed; unset if it has only ordinary messages. */
     Change change() {
         return change;
-    }
-
-    /** Whether any body walked so far has a key. */
-    boolean anyKeyed() {
-        return anyKeyed;
     }
 
     private @Nullable Error wrong(int part, int place, int ordinal) {
@@ -201,7 +195,6 @@ final class BodyCheck {
             throw new WrongField(".key bytes", bytes, "at most " + Limits.MESSAGE_KEY_BYTES_MAX);
         }
         text(body, bytes, ".key");
-        anyKeyed |= bytes > 0;
     }
 
     private void header(int bytes, int count) throws InvalidProtocolBufferException, WrongField {

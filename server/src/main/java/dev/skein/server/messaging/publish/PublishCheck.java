@@ -6,12 +6,10 @@ import static dev.skein.server.messaging.publish.SectionRefusals.tooLarge;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.access.PublishPermit;
@@ -20,10 +18,8 @@ import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.ChannelKey;
-import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -226,9 +222,6 @@ public final class PublishCheck {
                 return new Refused(wrong);
             }
         }
-        if (bodies.anyKeyed() && shards.featureLevel() < FeatureLevel.DELETION) {
-            return new Refused(keysNotEnabled());
-        }
         if (ChangeKinds.isOfRoom(bodies.change()) && !shards.rooms(facts.name()).getParticipants()) {
             return new Refused(facts.participantsOff());
         }
@@ -252,14 +245,6 @@ public final class PublishCheck {
     public Change asStored(String channel, Change change) {
         return EmojiSpelling.asStored(
                 change, shards.rooms(ChannelName.parse(channel).namespace()));
-    }
-
-    private Error keysNotEnabled() {
-        int level = shards.featureLevel();
-        return Errors.of(
-                Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                Checks.text("feature level of the cluster", level, FeatureLevel.DELETION + " for message keys"),
-                Map.of("needed", String.valueOf(FeatureLevel.DELETION), "level", String.valueOf(level)));
     }
 
     /** Whether the generated parser takes it, which looks at the channels' bytes. */

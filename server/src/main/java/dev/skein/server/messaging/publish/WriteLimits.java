@@ -144,9 +144,7 @@ public final class WriteLimits {
         if (tooSoon != null) {
             return onlyRetry(publish, bucketsOf(namespace, writer.share(), perSecond), tooSoon);
         }
-        CheckedPublish marked = writer.isUser() && shards.featureLevel() >= FeatureLevel.CROWDS
-                ? AppendCosts.marked(publish, rooms)
-                : publish;
+        CheckedPublish marked = writer.isUser() ? AppendCosts.marked(publish, rooms) : publish;
         return new Decision(
                 pauseMillis == 0
                         ? marked

@@ -3,7 +3,6 @@ package dev.skein.server.messaging.room;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.DescribeRoomRequest;
@@ -94,14 +93,6 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
             NamespaceFacts facts = facts(room.name().namespace());
             if (!facts.changes()) {
                 throw new ReplicationException(facts.changesOff());
-            }
-            if (shards.featureLevel() < FeatureLevel.CROWDS) {
-                throw new ReplicationException(
-                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                        Checks.text(
-                                "feature level of the cluster",
-                                shards.featureLevel(),
-                                FeatureLevel.CROWDS + " for a list of reactions"));
             }
             int bytes = request.getReactionBytes().size();
             Checks.check(

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Lists;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -121,7 +120,7 @@ public final class FoldedReads {
     }
 
     /**
-     * The outlines of some messages, for the node itself. Needs feature level 8.
+     * The outlines of some messages, for the node itself.
      *
      * @param serials ascending
      * @param includes the nearest replica responds if it has this serial; empty: only once the leader has confirmed it
@@ -167,11 +166,7 @@ public final class FoldedReads {
                         : CompletableFuture.completedFuture(page));
     }
 
-    /** Replicas of earlier releases would ignore the viewers. */
     private CompletableFuture<FoldedHistoryResponse> readShared(ShardId shard, ReadFoldedRequest request) {
-        if (shards.featureLevel() < FeatureLevel.CROWDS) {
-            return readPage(shard, request.toBuilder()).thenApply(ReadFoldedResponse::getPage);
-        }
         ReadFoldedRequest.Builder common = request.toBuilder();
         common.getPageBuilder().clearUser().clearIncludes();
         return (request.getPage().getOutline() ? outlines : pages)

@@ -19,6 +19,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.DeadLetterChannels;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.RoomRules;
 import dev.skein.server.peer.locate.NamespaceFacts.Placement;
 import dev.skein.wire.ChannelHash;
@@ -39,7 +40,13 @@ import org.jspecify.annotations.Nullable;
 /** The control state as this node knows it, arranged for look-ups. Thread-safe: readers get one immutable snapshot. */
 public final class ShardMap {
 
-    private volatile Snapshot now = new Snapshot(false, FeatureLevel.INITIAL, Map.of(), Map.of(), Map.of(), Map.of());
+    private volatile Snapshot now = new Snapshot(
+            FeatureGate.notServing(ControlState.getDefaultInstance()),
+            FeatureLevel.INITIAL,
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of());
 
     private volatile DeadLetterChannels deadLetters = DeadLetterChannels.NONE;
     private final AtomicLong layoutRevision = new AtomicLong();
@@ -49,7 +56,7 @@ public final class ShardMap {
 
     /** Takes over a newer control state. Most entries, such as revocations, change nothing here. */
     public synchronized void update(ControlState state) {
-        if (now.known != (state.getVersion() > 0)
+        if (!FeatureGate.serves(state)
                 || state.getFeatureLevel() != layout.getFeatureLevel()
                 || !state.getNamespacesList().equals(layout.getNamespacesList())
                 || !state.getNodesList().equals(layout.getNodesList())) {
@@ -73,12 +80,13 @@ public final class ShardMap {
         Map<String, NamespaceFacts> namespaces = new HashMap<>();
         Map<String, NamespaceSpec> specs = new HashMap<>();
         Map<String, NamespaceFacts> restoring = new HashMap<>();
-        for (Namespace each : state.getNamespacesList()) {
+        boolean serves = FeatureGate.serves(state);
+        for (Namespace each : serves ? state.getNamespacesList() : List.<Namespace>of()) {
             String name = each.getSpec().getName();
             if (each.getRestoring()) {
-                restoring.put(name, facts(each, state.getFeatureLevel()));
+                restoring.put(name, facts(each));
             } else {
-                namespaces.put(name, facts(each, state.getFeatureLevel()));
+                namespaces.put(name, facts(each));
                 specs.put(
                         name,
                         each.getSpec().toBuilder()
@@ -91,7 +99,7 @@ public final class ShardMap {
         state.getNodesList().forEach(each -> nodes.put(new NodeId(each.getNode()), each));
 
         now = new Snapshot(
-                state.getVersion() > 0,
+                serves ? null : FeatureGate.notServing(state),
                 FeatureLevel.of(state.getFeatureLevel()),
                 Map.copyOf(namespaces),
                 Map.copyOf(restoring),
@@ -131,11 +139,9 @@ public final class ShardMap {
 
     /** A namespace's room options in force; all are off if it does not exist. */
     public RoomOptions rooms(String namespace) {
-        Snapshot snapshot = now;
-        NamespaceSpec spec = snapshot.specs.get(namespace);
-        return spec == null || snapshot.featureLevel < FeatureLevel.CROWDS
-                ? RoomOptions.getDefaultInstance()
-                : spec.getRooms();
+        return now.specs
+                .getOrDefault(namespace, NamespaceSpec.getDefaultInstance())
+                .getRooms();
     }
 
     /** The shard of a channel, if its namespace exists. */
@@ -201,11 +207,12 @@ public final class ShardMap {
                     Reason.REASON_NAMESPACE_RESTORING,
                     Checks.text("namespace", namespace, "one whose restore has finished"));
         }
-        return now.known
-                ? Errors.of(
+        Error notServing = now.notServing;
+        return notServing != null
+                ? notServing
+                : Errors.of(
                         Reason.REASON_UNKNOWN_NAMESPACE,
-                        Checks.text("namespace", namespace, "the name of an existing namespace"))
-                : Errors.of(Reason.REASON_STARTING, "the node is starting and has not received the namespaces yet");
+                        Checks.text("namespace", namespace, "the name of an existing namespace"));
     }
 
     /** Nodes that should hold a replica of the shard, voters first; also while its namespace is being restored. */
@@ -220,7 +227,7 @@ public final class ShardMap {
      * anything.
      */
     public boolean keepsUp(NodeId node, ShardReplica replica) {
-        return replicas(replica.shard()).contains(node) || replica.leader().isPresent() || !now.known;
+        return replicas(replica.shard()).contains(node) || replica.leader().isPresent() || now.notServing != null;
     }
 
     /** All members. */
@@ -247,7 +254,7 @@ public final class ShardMap {
                 : facts.placements().get(shard.number());
     }
 
-    private static NamespaceFacts facts(Namespace namespace, int level) {
+    private static NamespaceFacts facts(Namespace namespace) {
         var spec = namespace.getSpec();
         int shards = spec.getShards() == 0 ? Limits.SHARDS_DEFAULT : spec.getShards();
         long bytesMax = spec.getMessageBytesMax() == 0 ? Limits.MESSAGE_BYTES_DEFAULT : spec.getMessageBytesMax();
@@ -258,7 +265,7 @@ public final class ShardMap {
                 spec.getHomeRegion(),
                 bytesMax,
                 spec.getPayload(),
-                spec.getChanges() && level >= FeatureLevel.COMBINED,
+                spec.getChanges(),
                 placements(namespace, shards));
     }
 
@@ -279,8 +286,9 @@ public final class ShardMap {
         return names.stream().map(NodeId::new).toList();
     }
 
+    /** @param notServing set until the cluster serves clients; there are no namespaces until then */
     private record Snapshot(
-            boolean known,
+            @Nullable Error notServing,
             int featureLevel,
             Map<String, NamespaceFacts> namespaces,
             Map<String, NamespaceFacts> restoring,

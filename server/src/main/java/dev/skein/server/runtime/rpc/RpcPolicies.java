@@ -13,7 +13,6 @@ import static dev.skein.server.runtime.rpc.RpcPolicy.Role.ROUTER;
 import static dev.skein.server.runtime.rpc.RpcPolicy.admin;
 import static dev.skein.server.runtime.rpc.RpcPolicy.peer;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.admin.v1.AuditGrpc;
@@ -42,7 +41,6 @@ import dev.skein.proto.replication.v1.NodeSurveyGrpc;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.proto.replication.v1.SurvivorGrpc;
-import dev.skein.server.runtime.rpc.RpcPolicy.Feature;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Map;
@@ -52,31 +50,20 @@ import java.util.Optional;
 public final class RpcPolicies {
     private static final List<String> ADMIN_PACKAGES = List.of("skein.admin.", "skein.backup.");
 
-    private static final Feature NAMESPACE_DELETION = new Feature(FeatureLevel.DELETION, "deleting a namespace");
-    private static final Feature ERASURE = new Feature(FeatureLevel.DELETION, "erasure");
-    private static final Feature USER_ERASURE = new Feature(FeatureLevel.COMBINED, "erasing a user");
-    private static final Feature BACKUPS = new Feature(FeatureLevel.DELETION, "backup and restore");
-    private static final Feature PLANNING = new Feature(FeatureLevel.ELASTIC, "planning");
-    private static final Feature BALANCER = new Feature(FeatureLevel.ELASTIC, "the balancer");
-    private static final Feature HOOKS = new Feature(FeatureLevel.SAFE_DEFAULTS, "required hooks");
-    private static final Feature TOPOLOGY = new Feature(FeatureLevel.ELASTIC, "changing the topology");
-    private static final Feature GROUPS = new Feature(FeatureLevel.CONSUMER_GROUPS, "consumer groups");
-    private static final Feature GROUP_RETRIES = new Feature(FeatureLevel.COMBINED, "retrying or skipping messages");
-    private static final Feature GROUP_SETTINGS = new Feature(FeatureLevel.COMBINED, "changing a group's settings");
-
     // spotless:off
     static final Map<String, RpcPolicy> ROWS = Map.ofEntries(
             row(AdminGrpc.getCreateNamespaceMethod(), admin(PERMISSION_ADMIN).audited("namespace.create").onPeerPort()),
             row(AdminGrpc.getAlterNamespaceMethod(), admin(PERMISSION_ADMIN).audited("namespace.alter").onPeerPort()),
             row(AdminGrpc.getDeleteNamespaceMethod(),
-                    admin(PERMISSION_DELETE_NAMESPACE).audited("namespace.delete").onPeerPort().needs(NAMESPACE_DELETION)),
+                    admin(PERMISSION_DELETE_NAMESPACE).audited("namespace.delete").onPeerPort()),
             row(AdminGrpc.getListNamespacesMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
-            row(AdminGrpc.getStatusMethod(), admin(PERMISSION_ADMIN, PERMISSION_RECOVER).onPeerPort()),
-            row(AdminGrpc.getCheckStopMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
-            row(AdminGrpc.getDumpReplicaMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
+            row(AdminGrpc.getStatusMethod(),
+                    admin(PERMISSION_ADMIN, PERMISSION_RECOVER).onPeerPort().alsoBeforeServing()),
+            row(AdminGrpc.getCheckStopMethod(), admin(PERMISSION_ADMIN).onPeerPort().alsoBeforeServing()),
+            row(AdminGrpc.getDumpReplicaMethod(), admin(PERMISSION_ADMIN).onPeerPort().alsoBeforeServing()),
             row(AdminGrpc.getListChannelsMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
             row(AdminGrpc.getDrainMethod(),
-                    admin(PERMISSION_ADMIN).auditedOnChange("node.drain").onPeerPort().servedBy(GATEWAY)),
+                    admin(PERMISSION_ADMIN).auditedOnChange("node.drain").onPeerPort().servedBy(GATEWAY).alsoBeforeServing()),
             row(AdminGrpc.getRemoveNodeMethod(), admin(PERMISSION_ADMIN).auditedOnChange("node.remove").onPeerPort()),
             row(AdminGrpc.getSnapshotMethod(), admin(PERMISSION_ADMIN).audited("node.snapshot").onPeerPort()),
             row(AdminGrpc.getTransferLeadershipMethod(),
@@ -85,47 +72,41 @@ public final class RpcPolicies {
             row(AdminGrpc.getListKeysMethod(), admin(PERMISSION_ADMIN).onPeerPort()),
             row(AdminGrpc.getRevokeKeyMethod(), admin(PERMISSION_ADMIN).audited("key.revoke").onPeerPort()),
             row(AdminGrpc.getRevokeTokensMethod(), admin(PERMISSION_ADMIN).audited("token.revoke").onPeerPort()),
-            row(AuditGrpc.getReadAuditMethod(), admin(PERMISSION_AUDIT)),
-            row(PlanningGrpc.getPlanMethod(), admin(PERMISSION_ADMIN).needs(PLANNING)),
+            row(AuditGrpc.getReadAuditMethod(), admin(PERMISSION_AUDIT).alsoBeforeServing()),
+            row(PlanningGrpc.getPlanMethod(), admin(PERMISSION_ADMIN)),
             row(HooksGrpc.getListHooksMethod(), admin(PERMISSION_ADMIN)),
-            row(HooksGrpc.getRemoveHookMethod(), admin(PERMISSION_ADMIN).audited("hook.remove").needs(HOOKS)),
+            row(HooksGrpc.getRemoveHookMethod(), admin(PERMISSION_ADMIN).audited("hook.remove")),
             row(BalancerGrpc.getGetBalancerMethod(), admin(PERMISSION_ADMIN)),
-            row(BalancerGrpc.getConfigureBalancerMethod(),
-                    admin(PERMISSION_ADMIN).audited("balancer.configure").needs(BALANCER)),
-            row(GroupsGrpc.getCreateGroupMethod(), admin(PERMISSION_ADMIN).audited("group.create").needs(GROUPS)),
-            row(GroupsGrpc.getListGroupsMethod(), admin(PERMISSION_ADMIN).needs(GROUPS)),
-            row(GroupsGrpc.getDescribeGroupMethod(), admin(PERMISSION_ADMIN).needs(GROUPS)),
-            row(GroupsGrpc.getResetGroupMethod(), admin(PERMISSION_ADMIN).audited("group.reset").needs(GROUPS)),
-            row(GroupsGrpc.getPauseGroupMethod(), admin(PERMISSION_ADMIN).audited("group.pause").needs(GROUPS)),
-            row(GroupsGrpc.getResumeGroupMethod(), admin(PERMISSION_ADMIN).audited("group.resume").needs(GROUPS)),
-            row(GroupsGrpc.getUpdateWebhookMethod(), admin(PERMISSION_ADMIN).audited("group.update").needs(GROUPS)),
-            row(GroupsGrpc.getUpdateGroupMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.update").needs(GROUP_SETTINGS)),
-            row(GroupsGrpc.getRetryMessagesMethod(),
-                    admin(PERMISSION_ADMIN).audited("group.retry").needs(GROUP_RETRIES)),
-            row(GroupsGrpc.getSkipMessageMethod(), admin(PERMISSION_ADMIN).audited("group.skip").needs(GROUP_RETRIES)),
-            row(GroupsGrpc.getDeleteGroupMethod(), admin(PERMISSION_ADMIN).audited("group.delete").needs(GROUPS)),
-            row(BackupGrpc.getBeginBackupMethod(), admin(PERMISSION_BACKUP).audited("backup.create").needs(BACKUPS)),
-            row(BackupGrpc.getRecordBackupMethod(), admin(PERMISSION_BACKUP).needs(BACKUPS)),
-            row(BackupGrpc.getExportMethod(), admin(PERMISSION_BACKUP).needs(BACKUPS)),
-            row(BackupGrpc.getExportKeysMethod(),
-                    admin(PERMISSION_BACKUP, PERMISSION_RESTORE).audited("backup.keys").needs(BACKUPS)),
-            row(BackupGrpc.getBeginRestoreMethod(), admin(PERMISSION_RESTORE).audited("restore.begin").needs(BACKUPS)),
-            row(BackupGrpc.getImportMethod(), admin(PERMISSION_RESTORE).needs(BACKUPS)),
-            row(BackupGrpc.getFinishRestoreMethod(),
-                    admin(PERMISSION_RESTORE).audited("restore.finish").needs(BACKUPS)),
-            row(BackupGrpc.getImportKeysMethod(), admin(PERMISSION_RESTORE).audited("restore.keys").needs(BACKUPS)),
+            row(BalancerGrpc.getConfigureBalancerMethod(), admin(PERMISSION_ADMIN).audited("balancer.configure")),
+            row(GroupsGrpc.getCreateGroupMethod(), admin(PERMISSION_ADMIN).audited("group.create")),
+            row(GroupsGrpc.getListGroupsMethod(), admin(PERMISSION_ADMIN)),
+            row(GroupsGrpc.getDescribeGroupMethod(), admin(PERMISSION_ADMIN)),
+            row(GroupsGrpc.getResetGroupMethod(), admin(PERMISSION_ADMIN).audited("group.reset")),
+            row(GroupsGrpc.getPauseGroupMethod(), admin(PERMISSION_ADMIN).audited("group.pause")),
+            row(GroupsGrpc.getResumeGroupMethod(), admin(PERMISSION_ADMIN).audited("group.resume")),
+            row(GroupsGrpc.getUpdateWebhookMethod(), admin(PERMISSION_ADMIN).audited("group.update")),
+            row(GroupsGrpc.getUpdateGroupMethod(), admin(PERMISSION_ADMIN).audited("group.update")),
+            row(GroupsGrpc.getRetryMessagesMethod(), admin(PERMISSION_ADMIN).audited("group.retry")),
+            row(GroupsGrpc.getSkipMessageMethod(), admin(PERMISSION_ADMIN).audited("group.skip")),
+            row(GroupsGrpc.getDeleteGroupMethod(), admin(PERMISSION_ADMIN).audited("group.delete")),
+            row(BackupGrpc.getBeginBackupMethod(), admin(PERMISSION_BACKUP).audited("backup.create")),
+            row(BackupGrpc.getRecordBackupMethod(), admin(PERMISSION_BACKUP)),
+            row(BackupGrpc.getExportMethod(), admin(PERMISSION_BACKUP)),
+            row(BackupGrpc.getExportKeysMethod(), admin(PERMISSION_BACKUP, PERMISSION_RESTORE).audited("backup.keys")),
+            row(BackupGrpc.getBeginRestoreMethod(), admin(PERMISSION_RESTORE).audited("restore.begin")),
+            row(BackupGrpc.getImportMethod(), admin(PERMISSION_RESTORE)),
+            row(BackupGrpc.getFinishRestoreMethod(), admin(PERMISSION_RESTORE).audited("restore.finish")),
+            row(BackupGrpc.getImportKeysMethod(), admin(PERMISSION_RESTORE).audited("restore.keys")),
             row(DeletionGrpc.getDeleteMessagesMethod(), admin(PERMISSION_DELETE).audited("channel.delete")),
-            row(ErasureGrpc.getEraseMethod(), admin(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE).needs(ERASURE)),
+            row(ErasureGrpc.getEraseMethod(), admin(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE)),
             // It audits those of its many steps that change something.
-            row(ErasureGrpc.getEraseUserMethod(), admin(PERMISSION_ADMIN).needs(USER_ERASURE)),
+            row(ErasureGrpc.getEraseUserMethod(), admin(PERMISSION_ADMIN)),
             row(TopologyGrpc.getListRegionsMethod(), admin(PERMISSION_ADMIN)),
-            row(TopologyGrpc.getAddRegionMethod(), admin(PERMISSION_ADMIN).audited("region.add").needs(TOPOLOGY)),
-            row(TopologyGrpc.getRemoveRegionMethod(),
-                    admin(PERMISSION_ADMIN).auditedOnChange("region.remove").needs(TOPOLOGY)),
-            row(TopologyGrpc.getCancelNodeRemovalMethod(),
-                    admin(PERMISSION_ADMIN).audited("node.keep").needs(TOPOLOGY)),
-            row(RecoveryGrpc.getRecoverMethod(), admin(PERMISSION_RECOVER).audited("cluster.recover")),
+            row(TopologyGrpc.getAddRegionMethod(), admin(PERMISSION_ADMIN).audited("region.add")),
+            row(TopologyGrpc.getRemoveRegionMethod(), admin(PERMISSION_ADMIN).auditedOnChange("region.remove")),
+            row(TopologyGrpc.getCancelNodeRemovalMethod(), admin(PERMISSION_ADMIN).audited("node.keep")),
+            row(RecoveryGrpc.getRecoverMethod(),
+                    admin(PERMISSION_RECOVER).audited("cluster.recover").alsoBeforeServing()),
 
             // A gateway serves clients and follows the control state. It cannot vote, export, erase or recover.
             row(DiscoveryGrpc.getDiscoverMethod(), peer(JOINING, GATEWAY)),

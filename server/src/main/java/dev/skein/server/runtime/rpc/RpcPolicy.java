@@ -1,6 +1,5 @@
 package dev.skein.server.runtime.rpc;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.Permission;
 import java.util.EnumSet;
@@ -15,10 +14,15 @@ import java.util.Set;
  * @param polled callers repeat it to follow its progress
  * @param callers who may call it on the peer port; empty if that port does not serve it
  * @param servers who may respond to it on the peer port
- * @param feature what the cluster must support
+ * @param beforeServing a node responds to it before it serves clients, so also during an upgrade
  */
 public record RpcPolicy(
-        List<Permission> anyOf, String action, boolean polled, Set<Role> callers, Set<Role> servers, Feature feature) {
+        List<Permission> anyOf,
+        String action,
+        boolean polled,
+        Set<Role> callers,
+        Set<Role> servers,
+        boolean beforeServing) {
 
     /** What is at one end of a connection between nodes. */
     public enum Role {
@@ -29,14 +33,9 @@ public record RpcPolicy(
         ROUTER
     }
 
-    /** A feature level, with the name that a refusal gives to what needs it. */
-    public record Feature(int level, String name) {
-        static final Feature NONE = new Feature(FeatureLevel.INITIAL, "");
-    }
-
     /** An admin RPC. Services check channels themselves. */
     static RpcPolicy admin(Permission... anyOf) {
-        return new RpcPolicy(List.of(anyOf), "", false, Set.of(), Set.of(), Feature.NONE);
+        return new RpcPolicy(List.of(anyOf), "", false, Set.of(), Set.of(), false);
     }
 
     /** An RPC of the peer port, which storage nodes and these others may call. */
@@ -54,23 +53,23 @@ public record RpcPolicy(
     }
 
     RpcPolicy audited(String name) {
-        return new RpcPolicy(anyOf, name, false, callers, servers, feature);
+        return new RpcPolicy(anyOf, name, false, callers, servers, beforeServing);
     }
 
     RpcPolicy auditedOnChange(String name) {
-        return new RpcPolicy(anyOf, name, true, callers, servers, feature);
+        return new RpcPolicy(anyOf, name, true, callers, servers, beforeServing);
     }
 
     RpcPolicy onPeerPort(Role... others) {
-        return new RpcPolicy(anyOf, action, polled, storageAnd(others), storageAnd(), feature);
+        return new RpcPolicy(anyOf, action, polled, storageAnd(others), storageAnd(), beforeServing);
     }
 
     RpcPolicy servedBy(Role... others) {
-        return new RpcPolicy(anyOf, action, polled, callers, storageAnd(others), feature);
+        return new RpcPolicy(anyOf, action, polled, callers, storageAnd(others), beforeServing);
     }
 
-    RpcPolicy needs(Feature needed) {
-        return new RpcPolicy(anyOf, action, polled, callers, servers, needed);
+    RpcPolicy alsoBeforeServing() {
+        return new RpcPolicy(anyOf, action, polled, callers, servers, true);
     }
 
     private static Set<Role> storageAnd(Role... others) {

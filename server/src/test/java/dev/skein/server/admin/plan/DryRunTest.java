@@ -124,7 +124,7 @@ final class DryRunTest {
     }
 
     private PlanResponse run() {
-        ControlState.Builder empty = ControlState.newBuilder().setFeatureLevel(FeatureLevel.ELASTIC);
+        ControlState.Builder empty = ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED);
         for (String region : REGIONS) {
             for (String zone : List.of("a", "b", "c")) {
                 empty.addNodesBuilder()

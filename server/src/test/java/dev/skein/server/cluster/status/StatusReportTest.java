@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.NamespaceStatus;
@@ -352,7 +353,7 @@ class StatusReportTest {
     }
 
     private static ControlState control() {
-        ControlState.Builder state = ControlState.newBuilder();
+        ControlState.Builder state = ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED);
         for (String region : REGIONS) {
             state.addNodes(NodeRecord.newBuilder()
                     .setNode(region + "-a")

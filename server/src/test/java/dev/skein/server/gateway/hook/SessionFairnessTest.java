@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.keys.AccessFileException;
@@ -55,7 +56,10 @@ class SessionFairnessTest {
     @BeforeEach
     void start() throws AccessFileException {
         access = new AccessControl(backend.node.access().orElseThrow(), loop, backend.metrics);
-        access.update(ControlState.newBuilder().setVersion(1).build());
+        access.update(ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
+                .setVersion(1)
+                .build());
         sessions = new EdgeSessions(
                 messaging, Optional.of(access), new RecordingAudit(), backend.hooks, EdgeConfig.SUBSCRIPTIONS_DEFAULT);
     }

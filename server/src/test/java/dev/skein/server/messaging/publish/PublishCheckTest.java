@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -129,7 +130,10 @@ class PublishCheckTest {
                         .publish()
                         .shard()
                         .number());
-        map.update(ControlState.newBuilder().setVersion(3).build());
+        map.update(ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
+                .setVersion(3)
+                .build());
         Error error = assertInstanceOf(PublishCheck.Refused.class, checking.check(section, 0))
                 .error();
         assertEquals(Reason.REASON_UNKNOWN_NAMESPACE, error.getReason());
@@ -396,6 +400,7 @@ class PublishCheckTest {
 
     private static ControlState control(int chatShards) {
         return ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
                 .setVersion(1)
                 .addNamespaces(namespace("chat", chatShards))
                 .addNamespaces(namespace("default", 1))

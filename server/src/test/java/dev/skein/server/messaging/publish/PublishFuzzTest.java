@@ -8,6 +8,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -67,6 +68,7 @@ final class PublishFuzzTest {
     private static ShardMap shards() {
         ShardMap map = new ShardMap();
         map.update(ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
                 .setVersion(1)
                 .addNamespaces(Namespace.newBuilder()
                         .setSpec(NamespaceSpec.newBuilder()

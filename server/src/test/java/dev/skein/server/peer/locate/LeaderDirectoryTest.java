@@ -2,6 +2,7 @@ package dev.skein.server.peer.locate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
@@ -98,6 +99,7 @@ class LeaderDirectoryTest {
 
     private void place(String... voters) {
         shards.update(ControlState.newBuilder()
+                .setFeatureLevel(FeatureLevel.SERVED)
                 .setVersion(1)
                 .addNamespaces(Namespace.newBuilder()
                         .setSpec(NamespaceSpec.newBuilder().setName("default").setShards(1))
