@@ -128,13 +128,13 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--released-build",
             paramLabel = "DIR",
-            description = "A built tree that upgrade starts from in place of --release.")
+            description = "A built tree that upgrade starts from , in place of the last release.")
     private @Nullable Path releasedBuild;
 
     @Option(
             names = "--release",
             paramLabel = "COMMIT",
-            description = "The release that upgrade starts from: " + ReleasedBuild.ALL
+            description = "The release whose client runs during upgrade:  " + ReleasedBuild.ALL
                     + "; by default the last. It is built once from the git history, in .skein/releases.")
     private @Nullable String release;
 
@@ -292,6 +292,7 @@ public final class FaultsMain implements Callable<Integer> {
     }
 
     private FaultPlan plan(List<Scenario> possible) throws IOException, InterruptedException {
+        Optional<ReleasedBuild> released = released(possible);
         return new FaultPlan(
                 possible,
                 options.seed(),
@@ -314,17 +315,13 @@ public final class FaultsMain implements Callable<Integer> {
                 new Recovers.Bounds(recoveryMax, standstillMax),
                 disks ? Set.of(Need.DISKS) : Set.of(),
                 messages,
-                released(possible),
+                released,
+                release == null ? released : Optional.of(fromHistory(release)),
                 slack,
                 Optional.ofNullable(input));
     }
 
     private Optional<ReleasedBuild> released(List<Scenario> possible) throws IOException, InterruptedException {
-        Checks.check(
-                release == null || releasedBuild == null,
-                "release",
-                String.valueOf(release),
-                "none with --released-build");
         if (possible.stream().noneMatch(Scenario::startsReleased)) {
             Checks.check(
                     release == null, "release", String.valueOf(release), "only with --scenario upgrade or upgraded");
@@ -338,11 +335,11 @@ public final class FaultsMain implements Callable<Integer> {
         Checks.check(
                 possible.size() == 1 || !possible.contains(Scenario.UPGRADE), "scenario", scenarios, "upgrade alone");
         Checks.check(options.mutation().isEmpty(), "mutation", options.mutation(), "none with --scenario upgrade");
+        return Optional.of(releasedBuild == null ? fromHistory(ReleasedBuild.LATEST) : ReleasedBuild.at(releasedBuild));
+    }
+
+    private static ReleasedBuild fromHistory(String commit) throws IOException, InterruptedException {
         Path repository = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", "."));
-        return Optional.of(
-                releasedBuild == null
-                        ? ReleasedBuild.fromHistory(
-                                repository, release == null ? ReleasedBuild.LATEST : release, Progress.timed())
-                        : ReleasedBuild.at(releasedBuild));
+        return ReleasedBuild.fromHistory(repository, commit, Progress.timed());
     }
 }

@@ -95,6 +95,7 @@ record MutantRun(Mutant mutant, List<Promise> broken, long millis, String failur
                 Set.of(),
                 MESSAGES,
                 Optional.empty(),
+                Optional.empty(),
                 1,
                 Optional.empty());
     }

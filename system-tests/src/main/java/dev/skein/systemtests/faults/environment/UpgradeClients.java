@@ -21,7 +21,7 @@ public final class UpgradeClients implements AutoCloseable {
 
     public UpgradeClients(FaultPlan plan, LocalCluster cluster, History history, Tally tally, Progress progress)
             throws IOException {
-        if (plan.released().isPresent()) {
+        if (plan.releasedClient().isPresent()) {
             String region = plan.regions().get(0);
             ReleasedClient.Setup setup = new ReleasedClient.Setup(
                     plan.regions(),
@@ -31,7 +31,7 @@ public final class UpgradeClients implements AutoCloseable {
                     cluster.clientProxy(region),
                     history,
                     tally);
-            ReleasedClient client = ReleasedClient.open(plan.released().get(), setup);
+            ReleasedClient client = ReleasedClient.open(plan.releasedClient().get(), setup);
             clients.add(client);
             progress.say("a released client in " + region + ", from " + client.library());
         }

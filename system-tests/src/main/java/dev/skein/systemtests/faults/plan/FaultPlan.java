@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param needs of the machine, with what the scenarios need
  * @param messages held before a blackout
  * @param released the build that the cluster starts on; present exactly for scenarios that upgrade
+ * @param releasedClient the build whose client runs during those scenarios
  * @param slack multiplies the time limits of changes
  * @param input recorded chat for consumers and browsers; empty: generated chat
  */
@@ -54,6 +55,7 @@ public record FaultPlan(
         Set<Need> needs,
         int messages,
         Optional<ReleasedBuild> released,
+        Optional<ReleasedBuild> releasedClient,
         double slack,
         Optional<Path> input) {
 
