@@ -62,10 +62,10 @@ record SectionApplier(
         if (malformed.isPresent()) {
             return new PublishOutcome.Refused(malformed.get());
         }
-        if (!progress.policy.getChanges() && isChange(section)) {
+        if (!progress.policy.getChanges() && rules().isChange(section)) {
             return new PublishOutcome.Refused(Refusals.changesPending());
         }
-        if (!progress.hasParticipants() && progress.hasLevel(FeatureLevel.CROWDS) && needsParticipants(section)) {
+        if (!progress.hasParticipants() && rules().needsParticipants(section, progress.policy)) {
             return new PublishOutcome.Refused(Refusals.participantsOff(section.channel(0)));
         }
         if (section.byUser() && progress.epoch() == 0) {
@@ -78,16 +78,11 @@ record SectionApplier(
         if (section.producer().isEmpty()) {
             return outcome(List.of(), publish(section, keys, ordinal, 0));
         }
-        if (section.compareIds() && progress.hasLevel(FeatureLevel.COMBINED)) {
+        if (rules().comparesIds(section)) {
             marks = SectionShape.idMarks(section, keys);
         }
-        boolean ofUser = section.owner() != 0 && progress.hasLevel(FeatureLevel.IDENTITY);
-        SequenceVerdict verdict = producers.check(
-                section,
-                marks,
-                (message, mark) -> (ofUser && SectionShape.hadMark(section, message, mark))
-                        || (progress.hasLevel(FeatureLevel.CROWDS)
-                                && SectionShape.hasMarkWithoutEpoch(section, message, mark)));
+        SequenceVerdict verdict =
+                producers.check(section, marks, (message, mark) -> rules().isSameMessage(section, message, mark));
         if (verdict instanceof SequenceVerdict.Refuse refuse) {
             return new PublishOutcome.Refused(refuse.error());
         }
@@ -113,7 +108,7 @@ record SectionApplier(
         if (!ofUser || !progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)) {
             return true;
         }
-        return isChange(section)
+        return rules().isChange(section)
                 ? stored
                         && !ChangeKinds.isMarker(
                                 MessageFields.decode(section.message(0)).getChange())
@@ -134,7 +129,7 @@ record SectionApplier(
             return new Publication.Denied(denial.get());
         }
         if (progress.policy.getChanges()
-                && isChange(section)
+                && rules().isChange(section)
                 && known(section, keys, 0) == 0
                 && !RoomTable.isRoomChange(section)) {
             Publication settled = changes.check(keys[0], section);
@@ -181,15 +176,14 @@ record SectionApplier(
     private boolean reusesIdForDeletion(SectionView section, ChannelKey[] keys) {
         return progress.policy.getChanges()
                 && progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)
-                && isChange(section)
+                && rules().isChange(section)
                 && changes.wouldDelete(keys[0], section)
                 && known(section, keys, 0) != 0;
     }
 
     /** A section that has only duplicates is never limited. */
     private Optional<Error> limit(SectionView section, ChannelKey[] keys, int from) {
-        boolean limited = (section.onlyRetry() || section.pauseMillis() != 0) && progress.hasLevel(FeatureLevel.CROWDS);
-        if (!limited || isRepeat(section, keys, from)) {
+        if (!rules().isLimited(section) || isRepeat(section, keys, from)) {
             return Optional.empty();
         }
         if (section.onlyRetry()) {
@@ -202,16 +196,8 @@ record SectionApplier(
         return !section.ephemeral() && known(section, keys, from) == section.messages() - from;
     }
 
-    /** The node has routed it for a namespace that was since created again without participants. */
-    private boolean needsParticipants(SectionView section) {
-        return section.byUser() || (progress.policy.getChanges() && RoomTable.isRoomChange(section));
-    }
-
-    /** A change is the only message of its section. */
-    private boolean isChange(SectionView section) {
-        return section.messages() == 1
-                && progress.hasLevel(FeatureLevel.COMBINED)
-                && MessageFields.hasChange(section, 0);
+    private SectionRules rules() {
+        return SectionRules.at(progress);
     }
 
     /** Only a section of one channel can be denied: see {@link SectionShape}. */
