@@ -102,7 +102,7 @@ public final class ControlFeed {
                 !replication.isBehindLog(state),
                 Reason.REASON_STARTING,
                 "node " + context.id() + " has not reached the control group since its start");
-        FeatureGate.require(state, FeatureLevel.ELASTIC, "gateway-only nodes");
+        FeatureGate.requireServing(state);
         refuseUnless(
                 state.getNodesList().stream().noneMatch(node -> node.getNode().equals(gateway.getNode())),
                 Reason.REASON_DUPLICATE_NODE,
