@@ -5,6 +5,7 @@ import dev.skein.backup.internal.format.Increment;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.backup.v1.ExportKeysResponse;
 import dev.skein.proto.backup.v1.HashedKey;
 import dev.skein.proto.backup.v1.ImportKeysResponse;
@@ -29,6 +30,9 @@ final class CredentialCopy {
     /** From feature level 7 on, so many revocations take one round. Earlier clusters never have more in all. */
     private static final int REVOCATIONS_PER_CALL = 4_096;
 
+    /** The origin of no namespace. */
+    private static final long NO_ORIGIN = -1;
+
     private final BackupCalls calls;
 
     CredentialCopy(BackupCalls calls) {
@@ -50,8 +54,21 @@ final class CredentialCopy {
     /** Reads the API keys to restore. The cluster refuses those that the newest list of revocations names. */
     static List<HashedKey> readKeys(RestorePoint point, Consumer<String> note) {
         List<HashedKey> keys = new ArrayList<>();
-        withKeys(point, note).readKeys(page -> keys.addAll(page.getKeysList()));
+        Increment source = withKeys(point, note);
+        source.readKeys(page -> page.getKeysList().forEach(key -> keys.add(bound(key, source.manifest()))));
         return keys;
+    }
+
+    /** An unbound capability whose namespace the cluster lacked may be a deleted tenant's, so it opens no later one. */
+    private static HashedKey bound(HashedKey key, Manifest manifest) {
+        HashedKey.Builder bound = key.toBuilder();
+        for (Capability.Builder capability : bound.getKeyBuilder().getCapabilitiesBuilderList()) {
+            int colon = capability.getChannels().indexOf(':');
+            if (capability.getNamespaceOrigin() == 0 && colon > 0 && !manifest.containsExisting(capability.getChannels().substring(0, colon))) {
+                capability.setNamespaceOrigin(NO_ORIGIN);
+            }
+        }
+        return bound.build();
     }
 
     /**

@@ -43,8 +43,9 @@ final class NamespaceImport {
                 SourceShard source = new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report);
                 sources.add(source);
                 LateChanges late = new LateChanges(shard, untilMillis, losses);
-                source.withhold(new WithheldMessages(shard, untilMillis, erased, late, losses));
-                rooms.add(new RestoredRooms(shard, erased, late));
+                WithheldMessages withheld = new WithheldMessages(shard, untilMillis, erased, late, losses);
+                source.withhold(withheld);
+                rooms.add(new RestoredRooms(shard, erased, late, withheld));
                 if (plan.spec().getChanges()) {
                     source.keepEarlierMarkers();
                     source.countRemovedRevisions();

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * hold, so that a restore lets no removed user back in. If removals are undone, a room is as the last increment before
  * that time has it, except for what {@link LateChanges} have changed. Erased users stay out in any case.
  */
-record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late) {
+record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges late, WithheldMessages withheld) {
 
     /** Passes on a record without its room. One that has only participants is left out. */
     static void withoutRoom(ChannelState channel, Consumer<ChannelState> target) {
@@ -53,8 +53,10 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
                 target);
     }
 
-    private RoomRecord withoutErasedDescription(RoomRecord room) {
-        return erased.isErased(room.getDescribedBy(), room.getDescribedMs(), room.getDescribedMs())
+    /** Below feature level 9, only the change that set a description names its author. */
+    private RoomRecord withoutErasedDescription(String channel, RoomRecord room) {
+        boolean isErased = room.getDescribedBy().isEmpty() ? withheld.hasDescription(channel, room.getDescription()) : erased.isErased(room.getDescribedBy(), room.getDescribedMs(), room.getDescribedMs());
+        return isErased
                 ? room.toBuilder()
                         .clearDescription()
                         .clearDescribedBy()
@@ -78,7 +80,7 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
         file.forEachChannel(channel -> {
             ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
             if (channel.hasRoom() && rooms.test(channel.getChannel())) {
-                part.setRoom(withoutErasedDescription(late.withSettings(channel.getChannel(), channel.getRoom())));
+                part.setRoom(withoutErasedDescription(channel.getChannel(), late.withSettings(channel.getChannel(), channel.getRoom())));
             }
             channel.getParticipantsList().stream()
                     .flatMap(each -> participants.apply(channel.getChannel(), each).stream())

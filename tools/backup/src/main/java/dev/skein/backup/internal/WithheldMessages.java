@@ -1,5 +1,8 @@
 package dev.skein.backup.internal;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
@@ -39,6 +42,8 @@ final class WithheldMessages {
 
     private final Map<String, NavigableSet<Long>> serials = new TreeMap<>();
 
+    private final SetMultimap<String, ByteString> descriptions = HashMultimap.create();
+
     WithheldMessages(
             RestorePlan.Shard plan, long untilMillis, ErasedUsers erased, LateChanges late, RestoreLosses losses) {
         this.erased = erased;
@@ -71,6 +76,9 @@ final class WithheldMessages {
         if (ofErasedUser
                 || late.removes(channel, serial, body.getChange())
                 || hasLostTarget(channel, body.getChange())) {
+            if (ofErasedUser && !body.getChange().getRoom().getDescription().isEmpty()) {
+                descriptions.put(channel, body.getChange().getRoom().getDescription());
+            }
             losses.erased.add(channel, ofErasedUser ? 1 : 0);
             serials.computeIfAbsent(channel, name -> new TreeSet<>()).add(serial);
             return true;
@@ -81,6 +89,11 @@ final class WithheldMessages {
             losses.trimmedAtUnknownTime.add(channel, cause == GapCause.GAP_CAUSE_RETENTION ? 1 : 0);
         }
         return false;
+    }
+
+    /** Whether an erased user gave a room this description. Call it after the last run. */
+    boolean hasDescription(String channel, ByteString description) {
+        return descriptions.containsEntry(channel, description);
     }
 
     /** Passes on records that mark the withheld serials as assigned and deleted. */
