@@ -128,13 +128,13 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--released-build",
             paramLabel = "DIR",
-            description = "A built tree that upgrade starts from , in place of the last release.")
+            description = "A built tree that upgrade starts from, in place of the last release.")
     private @Nullable Path releasedBuild;
 
     @Option(
             names = "--release",
             paramLabel = "COMMIT",
-            description = "The release whose client runs during upgrade:  " + ReleasedBuild.ALL
+            description = "The release whose client runs during upgrade: " + ReleasedBuild.ALL
                     + "; by default the last. It is built once from the git history, in .skein/releases.")
     private @Nullable String release;
 

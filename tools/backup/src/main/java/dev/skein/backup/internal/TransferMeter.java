@@ -2,6 +2,8 @@ package dev.skein.backup.internal;
 
 import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.backup.model.BackupProgress;
+import dev.skein.core.RateBucket;
+import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -12,10 +14,9 @@ final class TransferMeter {
     /** The token bucket holds this much of the rate, so a pause is not made up for by a burst. */
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final long bytesPerSecond;
+    private final @Nullable RateBucket rate;
     private final Consumer<BackupProgress> listener;
     private final LongSupplier nanoTime;
-    private long paidUntilNanos;
     private double fraction;
     private long messages;
     private long bytes;
@@ -23,8 +24,7 @@ final class TransferMeter {
     /** @param bytesPerSecond 0: no limit */
     TransferMeter(long bytesPerSecond, Consumer<BackupProgress> listener, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        this.paidUntilNanos = nanoTime.getAsLong();
-        this.bytesPerSecond = bytesPerSecond;
+        this.rate = bytesPerSecond == 0 ? null : new RateBucket(bytesPerSecond, BURST_NANOS, nanoTime.getAsLong() + BURST_NANOS);
         this.listener = listener;
     }
 
@@ -43,12 +43,6 @@ final class TransferMeter {
         messages += moreMessages;
         bytes += moreBytes;
         listener.accept(new BackupProgress(Math.min(1, fraction), messages, bytes));
-        if (bytesPerSecond == 0) {
-            return 0;
-        }
-        long now = nanoTime.getAsLong();
-        long aheadNanos = Math.max(paidUntilNanos - now, -BURST_NANOS) + (long) (moreBytes * 1e9 / bytesPerSecond);
-        paidUntilNanos = now + aheadNanos;
-        return aheadNanos;
+        return rate == null ? 0 : rate.charge(moreBytes, nanoTime.getAsLong());
     }
 }
