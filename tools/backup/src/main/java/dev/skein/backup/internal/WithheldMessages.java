@@ -2,7 +2,6 @@ package dev.skein.backup.internal;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
@@ -42,7 +41,7 @@ final class WithheldMessages {
 
     private final Map<String, NavigableSet<Long>> serials = new TreeMap<>();
 
-    private final SetMultimap<String, ByteString> descriptions = HashMultimap.create();
+    private final SetMultimap<String, String> descriptions = HashMultimap.create();
 
     WithheldMessages(
             RestorePlan.Shard plan, long untilMillis, ErasedUsers erased, LateChanges late, RestoreLosses losses) {
@@ -92,7 +91,7 @@ final class WithheldMessages {
     }
 
     /** Whether an erased user gave a room this description. Call it after the last run. */
-    boolean hasDescription(String channel, ByteString description) {
+    boolean hasDescription(String channel, String description) {
         return descriptions.containsEntry(channel, description);
     }
 
