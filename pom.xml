@@ -27,15 +27,15 @@
     <module>server</module>
     <module>client-java</module>
     <module>tools/backup</module>
-    <module>cli</module>
-    <module>local-cluster</module>
+    <module>tools/cli</module>
+    <module>tools/local-cluster</module>
     <module>dist</module>
-    <module>system-tests</module>
-    <module>benchmarks</module>
-    <module>testkit</module>
+    <module>tests/system</module>
+    <module>tests/benchmarks</module>
+    <module>tools/testkit</module>
     <module>examples/spring-boot</module>
     <!-- Last, because it checks the classes of all others. -->
-    <module>compatibility</module>
+    <module>tests/compatibility</module>
   </modules>
 
   <properties>
@@ -74,7 +74,7 @@
     <!-- From 1.10 on, it writes unrelated text to the test output. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <!-- A published client that the edge is tested with; those for JavaScript are in system-tests/src/test/resources/sdk. -->
+    <!-- A published client that the edge is tested with; those for JavaScript are in tests/system/src/test/resources/sdk. -->
     <centrifuge-java.version>0.4.1</centrifuge-java.version>
     <!-- The reference verifier that webhook signatures are tested with. -->
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
@@ -388,7 +388,7 @@
                 <property name="root" location="${maven.multiModuleProjectDirectory}"/>
                 <property name="task" location="${project.build.directory}/lint-task"/>
                 <mkdir dir="${task}"/>
-                <javac srcdir="${root}/compatibility/src/main/java" includes="**/lint/Lint.java" sourcepath=""
+                <javac srcdir="${root}/tests/compatibility/src/main/java" includes="**/lint/Lint.java" sourcepath=""
                        destdir="${task}" encoding="UTF-8" includeantruntime="false"/>
                 <taskdef name="lint" classname="dev.skein.compatibility.lint.Lint" classpath="${task}"/>
                 <lint root="${root}" module="${project.basedir}" classpath="${toString:maven.test.classpath}"/>

@@ -87,7 +87,7 @@
                 <chmod file="${project.build.directory}/buf" perm="u+x"/>
                 <exec executable="${project.build.directory}/buf" dir="${project.basedir}/.."
                       outputproperty="buf.findings" resultproperty="buf.status">
-                  <arg line="breaking proto/src/main/proto --against compatibility/baselines/protos.binpb"/>
+                  <arg line="breaking proto/src/main/proto --against tests/compatibility/baselines/protos.binpb"/>
                 </exec>
                 <fail message="The protos break the last release:${line.separator}${buf.findings}">
                   <condition><isfailure code="${buf.status}"/></condition>

@@ -2,7 +2,7 @@
 # Source it after `set -euo pipefail`.
 
 skein_root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
-skein_modules="$skein_root/system-tests/target"
+skein_modules="$skein_root/tests/system/target"
 skein_jar="$skein_modules/skein-system-tests.jar"
 skein_launcher="$skein_root/dist/target/skein/bin/skein"
 
@@ -28,7 +28,7 @@ skein_java() {
 skein_is_stale() {
   [[ -f "$1" && -x "$skein_launcher" ]] || return 0
   local newer
-  newer="$(find "$skein_root/pom.xml" "$skein_root"/*/pom.xml "$skein_root"/*/src/main \
+  newer="$(find "$skein_root/pom.xml" "$skein_root"/{.,tools,tests}/*/{pom.xml,src/main} \
     -type f -newer "$1" -print -quit)"
   [[ -n "$newer" ]]
 }
@@ -50,12 +50,11 @@ skein_build_progress() {
   done
 }
 
-# skein_build [MODULE]: builds the skein command, and system-tests or benchmarks if named, unless nothing has changed.
+# skein_build [MODULE JAR]: builds the skein command, and a module of tests/ if named, unless nothing has changed.
 # SKEIN_BUILD=never trusts what is there.
 skein_build() {
   [[ "${SKEIN_BUILD:-auto}" == never ]] && return 0
-  local module="${1:-}" built="$skein_root/dist/target/assembled"
-  [[ -z "$module" ]] || built="$skein_root/$module/target/skein-$module.jar"
+  local module="${1:-}" built="${2:-$skein_root/dist/target/assembled}"
   skein_is_stale "$built" || return 0
   command -v mvn > /dev/null || skein_fail "mvn: not found (expected: Maven 3.10 or later on the PATH)"
   mkdir -p "$skein_root/.skein"
@@ -89,7 +88,7 @@ skein_exec() {
 
 # skein_exec_test MAIN [ARG...]: the same for a program of the system tests, which are not in the archive.
 skein_exec_test() {
-  skein_build system-tests
+  skein_build tests/system "$skein_jar"
   local support=("$skein_modules"/lib/skein-core-*-tests.jar)
   export SKEIN_MAIN="$1" SKEIN_CLASSPATH="$skein_jar:${support[0]}" SKEIN_ROOT="$skein_root"
   skein_exec "${@:2}"

@@ -12,7 +12,7 @@ final class BrowserScript {
     private BrowserScript() {}
 
     static void run(Installation installation, String scriptAndArguments) throws IOException {
-        Path agent = Path.of("../system-tests/src/test/resources/sdk").toAbsolutePath();
+        Path agent = Path.of("../tests/system/src/test/resources/sdk").toAbsolutePath();
         Path scripts = Path.of("src/test/resources").toAbsolutePath();
         installation.run(0, "cp '%s'/{package*.json,browser.js} '%s'/*.js .".formatted(agent, scripts));
         String shown =

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class Constants {
 
     private static final List<String> MODULES =
-            List.of("core", "replication", "region-router", "server", "client-java", "tools/backup", "cli");
+            List.of("core", "replication", "region-router", "server", "client-java", "tools/backup", "tools/cli");
 
     private final List<String> classes = new ArrayList<>();
 
