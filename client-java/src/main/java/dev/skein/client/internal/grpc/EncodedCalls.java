@@ -73,7 +73,12 @@ public final class EncodedCalls {
      * @param retryFor how long failed attempts are repeated
      */
     public CompletableFuture<byte[]> sendLarge(String method, byte[] request, Duration retryFor) {
-        return calls.requests().send(retryFor, true, (channel, _, response) -> start(channel, method, request, timeout().toMillis(), response));
+        return calls.requests()
+                .send(
+                        retryFor,
+                        true,
+                        (channel, _, response) ->
+                                start(channel, method, request, timeout().toMillis(), response));
     }
 
     /** Opens a stream of responses, without a deadline. It is retried until its first response. */
@@ -97,7 +102,10 @@ public final class EncodedCalls {
     }
 
     private static MethodDescriptor<byte[], byte[]> method(String name, MethodType type) {
-        return MethodDescriptor.newBuilder(BYTES, BYTES).setFullMethodName(name).setType(type).build();
+        return MethodDescriptor.newBuilder(BYTES, BYTES)
+                .setFullMethodName(name)
+                .setType(type)
+                .build();
     }
 
     private record Probe(Runnable slowCall, StreamObserver<byte[]> response) implements StreamObserver<StatusResponse> {

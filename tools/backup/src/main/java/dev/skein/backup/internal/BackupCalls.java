@@ -125,7 +125,8 @@ final class BackupCalls {
     /** Cancelling the future ends the retries. */
     private <Q extends MessageLite, R> CompletableFuture<R> send(
             MethodDescriptor<Q, R> method, Q request, Duration retryFor) {
-        CompletableFuture<byte[]> encoded = calls.sendLarge(method.getFullMethodName(), request.toByteArray(), retryFor);
+        CompletableFuture<byte[]> encoded =
+                calls.sendLarge(method.getFullMethodName(), request.toByteArray(), retryFor);
         CompletableFuture<R> response = encoded.thenApply(bytes -> parse(method, bytes));
         response.whenComplete((_, _) -> encoded.cancel(true));
         return response;

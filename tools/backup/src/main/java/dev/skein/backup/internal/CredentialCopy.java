@@ -64,7 +64,9 @@ final class CredentialCopy {
         HashedKey.Builder bound = key.toBuilder();
         for (Capability.Builder capability : bound.getKeyBuilder().getCapabilitiesBuilderList()) {
             int colon = capability.getChannels().indexOf(':');
-            if (capability.getNamespaceOrigin() == 0 && colon > 0 && !manifest.containsExisting(capability.getChannels().substring(0, colon))) {
+            if (capability.getNamespaceOrigin() == 0
+                    && colon > 0
+                    && !manifest.containsExisting(capability.getChannels().substring(0, colon))) {
                 capability.setNamespaceOrigin(NO_ORIGIN);
             }
         }

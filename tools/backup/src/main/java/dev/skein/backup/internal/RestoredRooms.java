@@ -55,7 +55,9 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
 
     /** Below feature level 9, only the change that set a description names its author. */
     private RoomRecord withoutErasedDescription(String channel, RoomRecord room) {
-        boolean isErased = room.getDescribedBy().isEmpty() ? withheld.hasDescription(channel, room.getDescription()) : erased.isErased(room.getDescribedBy(), room.getDescribedMs(), room.getDescribedMs());
+        boolean isErased = room.getDescribedBy().isEmpty()
+                ? withheld.hasDescription(channel, room.getDescription())
+                : erased.isErased(room.getDescribedBy(), room.getDescribedMs(), room.getDescribedMs());
         return isErased
                 ? room.toBuilder()
                         .clearDescription()
@@ -80,7 +82,8 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
         file.forEachChannel(channel -> {
             ChannelState.Builder part = ChannelState.newBuilder().setChannel(channel.getChannel());
             if (channel.hasRoom() && rooms.test(channel.getChannel())) {
-                part.setRoom(withoutErasedDescription(channel.getChannel(), late.withSettings(channel.getChannel(), channel.getRoom())));
+                part.setRoom(withoutErasedDescription(
+                        channel.getChannel(), late.withSettings(channel.getChannel(), channel.getRoom())));
             }
             channel.getParticipantsList().stream()
                     .flatMap(each -> participants.apply(channel.getChannel(), each).stream())

@@ -3,10 +3,10 @@ package dev.skein.backup.internal;
 import dev.skein.backup.internal.format.FileThreads;
 import dev.skein.backup.model.BackupProgress;
 import dev.skein.core.RateBucket;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Counts what an operation transfers, reports progress, and enforces the rate limit. Thread-safe. */
 final class TransferMeter {
@@ -24,7 +24,9 @@ final class TransferMeter {
     /** @param bytesPerSecond 0: no limit */
     TransferMeter(long bytesPerSecond, Consumer<BackupProgress> listener, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        this.rate = bytesPerSecond == 0 ? null : new RateBucket(bytesPerSecond, BURST_NANOS, nanoTime.getAsLong() + BURST_NANOS);
+        this.rate = bytesPerSecond == 0
+                ? null
+                : new RateBucket(bytesPerSecond, BURST_NANOS, nanoTime.getAsLong() + BURST_NANOS);
         this.listener = listener;
     }
 

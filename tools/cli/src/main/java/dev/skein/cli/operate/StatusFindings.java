@@ -1,6 +1,7 @@
 package dev.skein.cli.operate;
 
 import dev.skein.client.admin.ClusterStatus;
+import dev.skein.core.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
