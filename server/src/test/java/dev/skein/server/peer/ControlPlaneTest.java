@@ -132,7 +132,8 @@ class ControlPlaneTest {
         private final List<ControlCommand> proposed = new ArrayList<>();
         private final Deque<Reason> refusals = new ArrayDeque<>();
         private final List<Consumer<ControlState>> listeners = new ArrayList<>();
-        private ControlState state = ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED).build();
+        private ControlState state =
+                ControlState.newBuilder().setFeatureLevel(FeatureLevel.SERVED).build();
 
         void refuseNext(Reason reason) {
             refusals.add(reason);

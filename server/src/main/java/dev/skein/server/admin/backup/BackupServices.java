@@ -52,7 +52,7 @@ public final class BackupServices implements AutoCloseable {
         this.replication = replication;
         Replicas replicas = new Replicas(context.self().id(), replication);
         this.exports = new ShardExports(replicas, peers);
-        this.imports = new ShardImports(replication, replicas, peers);
+        this.imports = new ShardImports(replicas, peers);
         this.groups = new GroupCopies(
                 replication, control, context.config().node().webhooks().allow(), context.time());
         this.restores = new Restores(context.config().cluster().regions(), replication, control, groups);

@@ -12,7 +12,6 @@ import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.RememberedId;
-import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
@@ -30,13 +29,11 @@ final class ShardImports {
 
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Replication replication;
     private final Replicas replicas;
     private final PeerCalls peers;
 
-    ShardImports(Replication replication, Replicas replicas, PeerCalls peers) {
+    ShardImports(Replicas replicas, PeerCalls peers) {
         this.peers = peers;
-        this.replication = replication;
         this.replicas = replicas;
     }
 
