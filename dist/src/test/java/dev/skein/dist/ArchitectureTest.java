@@ -31,7 +31,10 @@ class ArchitectureTest {
 
     private static final Pattern GENERATED = Pattern.compile(".*/dev/skein/proto/\\w+/v1/.*");
 
-    private static final List<String> MODULES = List.of(("proto core jraft-queues replication region-router server client-java" + " tools/backup tools/cli tools/local-cluster dist").split(" "));
+    private static final List<String> MODULES =
+            List.of(("proto core jraft-queues replication region-router server client-java"
+                            + " tools/backup tools/cli tools/local-cluster dist")
+                    .split(" "));
 
     /** Each uses only those before it. The composition root is between the last two. */
     private static final List<String> LAYERS = List.of(

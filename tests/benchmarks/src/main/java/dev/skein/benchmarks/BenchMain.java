@@ -351,7 +351,9 @@ public final class BenchMain implements Callable<Integer> {
 
     private List<Target> targets(Progress progress) throws IOException, InterruptedException {
         Targets targets = new Targets(
-                skeinJvm(), !forwarded, Path.of(System.getProperty("skein.bench.kafka", "tests/benchmarks/target/kafka")));
+                skeinJvm(),
+                !forwarded,
+                Path.of(System.getProperty("skein.bench.kafka", "tests/benchmarks/target/kafka")));
         List<Target> wanted = new ArrayList<>();
         if (!withoutSkein) {
             wanted.add(targets.skein());

@@ -36,22 +36,36 @@ class LevelEightBackupIT {
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
 
     @Test
-    void aDeletedTenantsKeyAndAnErasedDescriptionStayEnded(@TempDir Path old, @TempDir Path data, @TempDir Path backup) throws IOException {
+    void aDeletedTenantsKeyAndAnErasedDescriptionStayEnded(@TempDir Path old, @TempDir Path data, @TempDir Path backup)
+            throws IOException {
         String key;
-        try (SkeinServer node = start(old, 8); SkeinClient root = connect(node, ROOT)) {
-            await(root.admin().createNamespace(NamespaceSpec.named("chat").withShards(1).withParticipants()));
+        try (SkeinServer node = start(old, 8);
+                SkeinClient root = connect(node, ROOT)) {
+            await(root.admin()
+                    .createNamespace(NamespaceSpec.named("chat").withShards(1).withParticipants()));
             for (String user : List.of("ann", "bob")) {
-                await(root.rooms().forUser(user).change("chat:" + user, RoomChange.create().withDescription("1")));
+                await(root.rooms()
+                        .forUser(user)
+                        .change("chat:" + user, RoomChange.create().withDescription("1")));
                 await(root.rooms().change("chat:" + user, RoomChange.add("cy")));
             }
-            long epoch = await(root.admin().createNamespace(NamespaceSpec.named("acme").withShards(1))).epoch();
-            List<Capability> rights = Stream.of("acme:*", "default:*").map(channels -> new Capability(channels, List.of(Permission.HISTORY))).toList();
-            key = await(root.admin().createKey(new KeySpec("test", rights, Quota.unlimited(), Optional.empty()))).text();
+            long epoch = await(root.admin()
+                            .createNamespace(NamespaceSpec.named("acme").withShards(1)))
+                    .epoch();
+            List<Capability> rights = Stream.of("acme:*", "default:*")
+                    .map(channels -> new Capability(channels, List.of(Permission.HISTORY)))
+                    .toList();
+            key = await(root.admin().createKey(new KeySpec("test", rights, Quota.unlimited(), Optional.empty())))
+                    .text();
             await(root.admin().deleteNamespace("acme", epoch));
-            Backups.of(root).create(backup, BackupOptions.defaults().withNamespace("chat").withKeys(true));
+            Backups.of(root)
+                    .create(
+                            backup,
+                            BackupOptions.defaults().withNamespace("chat").withKeys(true));
         }
 
-        try (SkeinServer node = start(data, 9); SkeinClient root = connect(node, ROOT)) {
+        try (SkeinServer node = start(data, 9);
+                SkeinClient root = connect(node, ROOT)) {
             await(root.erasure().eraseUser("ann", "", Duration.ofMinutes(2), _ -> {}));
             Backups.of(root).restore(backup, RestoreOptions.defaults().withKeys(true));
             await(root.admin().createNamespace(NamespaceSpec.named("acme").withShards(1)));
@@ -60,7 +74,8 @@ class LevelEightBackupIT {
             assertEquals("1", await(root.rooms().describe("chat:bob")).description());
             try (SkeinClient tenant = connect(node, key)) {
                 await(tenant.history(HistoryQuery.oldestFirst("default:a")));
-                SkeinException refused = assertThrows(SkeinException.class, () -> await(tenant.history(HistoryQuery.oldestFirst("acme:a"))));
+                SkeinException refused = assertThrows(
+                        SkeinException.class, () -> await(tenant.history(HistoryQuery.oldestFirst("acme:a"))));
                 assertEquals(Reason.PERMISSION_DENIED, refused.reason());
             }
         }
@@ -74,7 +89,8 @@ class LevelEightBackupIT {
                 .startAll()
                 .getFirst();
         try (SkeinClient root = connect(node, ROOT)) {
-            eventually(() -> assertEquals(level, await(root.admin().status(false)).featureLevel()));
+            eventually(
+                    () -> assertEquals(level, await(root.admin().status(false)).featureLevel()));
         }
         return node;
     }

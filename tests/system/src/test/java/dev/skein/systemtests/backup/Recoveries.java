@@ -53,8 +53,7 @@ final class Recoveries {
 
     static RecoverResponse recover(SkeinClient client, List<String> lost) {
         AtomicReference<RecoverResponse> report = new AtomicReference<>();
-        eventually(
-                Duration.ofMinutes(2), () -> report.set(await(ForcedRecovery.start(client, lost))));
+        eventually(Duration.ofMinutes(2), () -> report.set(await(ForcedRecovery.start(client, lost))));
         return report.get();
     }
 

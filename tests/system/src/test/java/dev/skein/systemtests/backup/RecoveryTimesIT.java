@@ -30,7 +30,6 @@ import dev.skein.client.admin.Retention;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.proto.admin.v1.RecoverResponse;
-import dev.skein.systemtests.cluster.ForcedRecovery;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
