@@ -421,7 +421,7 @@ final class SimulatedWorld {
         }
     }
 
-    /** Of five schedules, two run the shipped level, one each levels 1 and 6, and one upgrades. */
+    /** Of five schedules, two run the shipped level, one level 8, and two upgrade: from level 8, and from below. */
     private ShardPolicy policy(long seed) {
         ShardPolicy.Builder policy =
                 ShardPolicy.newBuilder().setVersion(1).setEpoch(0x5EED).setDedupWindowMs(600_000);
@@ -432,12 +432,12 @@ final class SimulatedWorld {
             policy.setRetention(Retention.newBuilder().setMessagesPerChannel(2 + random.nextInt(6)));
         }
         int oldest = deletes ? FeatureLevel.DELETION : 0;
-        if (seed % 5 == 2) {
+        if (seed % 5 == 0 || seed % 5 == 2) {
             time.afterMillis(random.nextInt(1_000), this::upgrade);
         }
         int level = switch ((int) (seed % 5)) {
-            case 0, 2 -> oldest;
-            case 1 -> FeatureLevel.CONSUMER_GROUPS;
+            case 0 -> oldest;
+            case 1, 2 -> FeatureLevel.SERVED;
             default -> FeatureLevel.SUPPORTED;
         };
         return policy.setFeatureLevel(level).build();
