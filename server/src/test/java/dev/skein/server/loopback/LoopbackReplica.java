@@ -8,6 +8,8 @@ import dev.skein.core.testing.ScratchPaths;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceChange;
+import dev.skein.proto.replication.v1.LetterCommand;
+import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -24,6 +26,7 @@ import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.replication.consumer.ShardLetters;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
@@ -208,6 +211,17 @@ public final class LoopbackReplica implements ShardReplica {
                 .map(leader -> Map.of("leader", leader))
                 .orElse(Map.of());
         whenDone.accept(new PublishOutcome.Refused(Errors.of(Reason.REASON_NOT_LEADER, "not here", hint)));
+    }
+
+    @Override
+    public ShardLetters letters() {
+        return machine.letters();
+    }
+
+    @Override
+    public CompletableFuture<Void> changeLetters(LetterCommand command) {
+        return CompletableFuture.runAsync(
+                () -> group.commit(ShardEntry.newBuilder().setLetters(command)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.skein.server.consumer.dispatch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -10,6 +11,7 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.consumer.DeadLetters;
@@ -18,6 +20,8 @@ import dev.skein.replication.consumer.LeasedMessage;
 import dev.skein.server.loopback.LoopbackCluster;
 import dev.skein.server.messaging.MessagingServices;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +29,32 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DeadLetterPublisherIT {
 
     private static final String DEAD = "default:dead";
 
-    private final LoopbackCluster cluster = LoopbackCluster.start(2, 1);
+    private final LoopbackCluster cluster = LoopbackCluster.start(2, 2);
+
+    private long timeMillis;
+
+    /** A letter is stored only while its original is readable. */
+    @BeforeEach
+    void storeOriginals() {
+        ShardEntry.Builder entry = ShardEntry.newBuilder();
+        entry.addSectionsBuilder()
+                .addChannelsBuilder()
+                .setChannel("default:room")
+                .addAllMessages(Collections.nCopies(8, body(10).build().toByteString()));
+        cluster.shard().commit(entry);
+        timeMillis = cluster.replica(0)
+                .read(ChannelQuery.forward("default:room", 1, 1, 1 << 20))
+                .messages()
+                .getFirst()
+                .timeMillis();
+    }
 
     @AfterEach
     void stop() {
@@ -43,22 +66,25 @@ class DeadLetterPublisherIT {
         MessageBody body = body(10).setMessageId("order-1").build();
         publish(0, letter(DEAD, 1, 7, body));
         cluster.shard().passTime(Duration.ofDays(6).toMillis());
+        cluster.shard().leader(cluster.node(1).id());
         publish(1, letter(DEAD, 1, 7, body));
         assertEquals(1, stored().size());
 
         MessageBody letter = stored().get(0);
         assertEquals(body.getPayload(), letter.getPayload());
+        Map<String, String> headers = new HashMap<>(headers(letter));
+        assertNotNull(headers.remove("skein-dead-letter-origin"));
         assertEquals(
                 Map.of(
                         "trace", "abc",
                         "skein-dead-letter-group", "mailers",
                         "skein-dead-letter-channel", "default:room",
                         "skein-dead-letter-serial", "7",
-                        "skein-dead-letter-time-ms", "1000",
+                        "skein-dead-letter-time-ms", String.valueOf(timeMillis),
                         "skein-dead-letter-attempts", "3",
                         "skein-dead-letter-reason", "rejected",
                         "skein-dead-letter-message-id", "order-1"),
-                headers(letter));
+                headers);
     }
 
     @Test
@@ -110,7 +136,7 @@ class DeadLetterPublisherIT {
                 .addHeaders(Header.newBuilder().setKey("trace").setValue(ByteString.copyFromUtf8("abc")));
     }
 
-    private static DeadLetters.Letter letter(String channel, long generation, long serial, MessageBody body) {
+    private DeadLetters.Letter letter(String channel, long generation, long serial, MessageBody body) {
         Duration second = Duration.ofSeconds(1);
         GroupSpec group = new GroupSpec(
                 "mailers",
@@ -124,6 +150,6 @@ class DeadLetterPublisherIT {
         StoredMessage message =
                 StoredMessage.newBuilder().setSerial(serial).setBody(body).build();
         return new DeadLetters.Letter(
-                group, "default:room", new LeasedMessage(serial, 1_000, message.toByteString()), 3, "rejected");
+                group, "default:room", new LeasedMessage(serial, timeMillis, message.toByteString()), 3, "rejected");
     }
 }
