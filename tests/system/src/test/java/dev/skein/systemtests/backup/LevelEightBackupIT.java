@@ -70,8 +70,10 @@ class LevelEightBackupIT {
             Backups.of(root).restore(backup, RestoreOptions.defaults().withKeys(true));
             await(root.admin().createNamespace(NamespaceSpec.named("acme").withShards(1)));
 
-            assertEquals(Optional.empty(), await(root.rooms().describe("chat:ann")).description());
-            assertEquals(Optional.of("1"), await(root.rooms().describe("chat:bob")).description());
+            assertEquals(
+                    Optional.empty(), await(root.rooms().describe("chat:ann")).description());
+            assertEquals(
+                    Optional.of("1"), await(root.rooms().describe("chat:bob")).description());
             try (SkeinClient tenant = connect(node, key)) {
                 await(tenant.history(HistoryQuery.oldestFirst("default:a")));
                 SkeinException refused = assertThrows(
