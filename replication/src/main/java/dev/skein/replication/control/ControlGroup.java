@@ -72,12 +72,16 @@ public final class ControlGroup implements GroupMachine {
     /** Owned by the caller of {@link #snapshotTopology}. */
     private int topologyPauseSeconds;
 
+    /** Owned by the listeners' thread. */
+    private ControlState told;
+
     private BiConsumer<Long, Long> applied = (index, term) -> {};
     private IntConsumer markLevel = level -> {};
     private Consumer<Throwable> stopNode = failure -> {};
 
     public ControlGroup(ControlMachine machine, Executor listenerExecutor) {
         this.machine = machine;
+        this.told = machine.state();
         this.loggedRevocations = new LoggedRevocations(machine.regionOrder());
         this.listenerExecutor = listenerExecutor;
     }
@@ -280,6 +284,13 @@ public final class ControlGroup implements GroupMachine {
         }
     }
 
+    /** Repeats the last state if a leader has replaced commands that it was told with. Called once a second. */
+    public void dropReplacedCommands() {
+        if (loggedRevocations.dropReplaced()) {
+            listenerExecutor.execute(() -> listeners.forEach(listener -> tell(listener, told)));
+        }
+    }
+
     private void change(Runnable change) {
         try {
             change.run();
@@ -310,7 +321,10 @@ public final class ControlGroup implements GroupMachine {
     private void stateChanged() {
         ControlState state = machine.state();
         try {
-            listenerExecutor.execute(() -> listeners.forEach(listener -> tell(listener, state)));
+            listenerExecutor.execute(() -> {
+                told = state;
+                listeners.forEach(listener -> tell(listener, state));
+            });
         } catch (RejectedExecutionException closing) {
             LOG.debug("control state {} ignored: the node is stopping", state.getVersion());
         }

@@ -7,8 +7,11 @@ import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +23,10 @@ public final class LoggedRevocations {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoggedRevocations.class);
 
-    /** By index, until the state reaches it. Some may never commit, but an operator has asked for each. */
+    /** By index, until the state reaches it or a leader replaces it. An operator has asked for each. */
     private final NavigableMap<Long, ControlCommand> commands = new TreeMap<>();
+
+    private @Nullable GroupLog log;
 
     private final List<String> regionOrder;
 
@@ -34,18 +39,39 @@ public final class LoggedRevocations {
         for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
             read(log, index);
         }
+        this.log = log;
     }
 
     private void read(GroupLog log, long index) {
         try {
-            log.read(index)
-                    .filter(record -> record.kind() == LogRecord.Kind.DATA)
-                    .flatMap(record -> ControlMachine.decode(
-                            ByteString.copyFrom(record.payload().duplicate())))
-                    .filter(command -> ControlMachine.unknownFields(command) == null)
-                    .ifPresent(command -> commands.put(index, command));
+            command(log, index).ifPresent(command -> commands.put(index, command));
         } catch (NodeLogDamagedException corrupt) {
             LOG.warn("control entry {} takes effect only after its repair: {}", index, corrupt.getMessage());
+        }
+    }
+
+    private static Optional<ControlCommand> command(GroupLog log, long index) {
+        return log.read(index)
+                .filter(record -> record.kind() == LogRecord.Kind.DATA)
+                .flatMap(record -> ControlMachine.decode(
+                        ByteString.copyFrom(record.payload().duplicate())))
+                .filter(command -> ControlMachine.unknownFields(command) == null);
+    }
+
+    /** Drops the commands that have left the log. Returns whether there were any. */
+    synchronized boolean dropReplaced() {
+        int before = commands.size();
+        while (log != null && !commands.isEmpty() && isReplaced(log, commands.lastEntry())) {
+            commands.pollLastEntry();
+        }
+        return commands.size() < before;
+    }
+
+    private static boolean isReplaced(GroupLog log, Map.Entry<Long, ControlCommand> entry) {
+        try {
+            return !command(log, entry.getKey()).equals(Optional.of(entry.getValue()));
+        } catch (NodeLogDamagedException corrupt) {
+            return false;
         }
     }
 

@@ -62,6 +62,7 @@ final class ControlTicker {
     private void tick() {
         health.observe(control.state());
         control.snapshotTopology();
+        control.dropReplacedCommands();
         Optional<ShardLog> log = control.log();
         if (control.leads() && log.isPresent()) {
             lead(log.get(), control.state());

@@ -97,7 +97,7 @@ final class ControlSource implements AutoCloseable {
         return balancer;
     }
 
-    /** Time since any storage node sent something. Any thread. */
+    /** Time since a storage node sent something after a state that this node has applied. Any thread. */
     Duration silence() {
         return Duration.ofNanos(context.time().nanoTime() - contactNanos);
     }
@@ -162,7 +162,6 @@ final class ControlSource implements AutoCloseable {
             return;
         }
         long now = context.time().nanoTime();
-        contactNanos = now;
         if (frame.getHeartbeat().hasBalancer()) {
             balancer = Optional.of(frame.getHeartbeat().getBalancer());
         }
@@ -177,6 +176,9 @@ final class ControlSource implements AutoCloseable {
         from.frames
                 .decode(frame)
                 .ifPresent(state -> updated(from, state, frame.getUpdate().getNode()));
+        if (from.upToDate) {
+            contactNanos = now;
+        }
     }
 
     private void updated(Stream from, ControlState state, String sender) {
