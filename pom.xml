@@ -94,11 +94,12 @@
     <it.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.compiler>
     <test.compiler>${it.compiler}</test.compiler>
     <test.pages/>
+    <test.unsafe>deny</test.unsafe>
     <!-- Each test class logs to CLASS-output.txt in the directory of its report. FailureLogListener names the file. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.jvmArgs>
       -Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-      -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=deny
+      -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=${test.unsafe}
       -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
       -Dskein.sim.times=${skein.sim.times} -Dskein.version=${project.version} ${test.pages}
     </test.jvmArgs>

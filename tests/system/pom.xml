@@ -139,6 +139,8 @@
         <slow.skip>false</slow.skip>
         <!-- Each of these tests runs several processes. -->
         <test.forks>2</test.forks>
+        <!-- centrifuge-java has protobuf's lite messages, which need sun.misc.Unsafe. -->
+        <test.unsafe>allow</test.unsafe>
       </properties>
     </profile>
   </profiles>
