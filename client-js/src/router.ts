@@ -68,6 +68,8 @@ export class Router implements ConnectionListener, PageListener {
   /** The attempt to replace a lost or silent connection. */
   #attempt?: { aborter: AbortController; sinceMs: number };
   #failures = 0;
+  /** A connection that was dialled before the last renewal has the old token, and is not used. */
+  #renewals = 0;
   #connectedMs = 0;
   #onlineMs = 0;
   /** When the last silent connections were replaced. */
@@ -135,6 +137,7 @@ export class Router implements ConnectionListener, PageListener {
   /** A new connection takes over, because it also subscribes again with the new token's rights. */
   renewToken(): void {
     if (this.#tokens && !this.#closing.signal.aborted) {
+      this.#renewals++;
       this.#tokens.refused(true);
       this.#attempt?.aborter.abort();
       this.#attempt = undefined;
@@ -251,12 +254,13 @@ export class Router implements ConnectionListener, PageListener {
   }
 
   async #connect(routes: Route[], signal: AbortSignal, isStillWanted: () => boolean): Promise<void> {
+    const renewals = this.#renewals;
     const { next, subject } = await this.#open(routes, signal);
     this.#limitStream(next);
     if (this.#isServed() && next.route.transport !== this.connection?.route.transport) {
       await next.prove();
     }
-    const isWanted = () => !signal.aborted && isStillWanted();
+    const isWanted = () => !signal.aborted && renewals === this.#renewals && isStillWanted();
     while (isWanted() && !next.error && this.#mayRecover(next)) {
       await sleep(STANDBY_POLL_MS);
     }
