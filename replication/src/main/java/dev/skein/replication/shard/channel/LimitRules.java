@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
  * earlier level, a restore, a new policy or a large deletion. Changes count only as bytes, and read markers not at all.
- * From level 8 on, neither do reactions and deletions. From level 9 on, an append's author and ids are free, and the newest
- * message stays; see {@link #isOvergrown}.
+ * From level 8 on, neither do reactions and deletions. From level 9 on, an append's author and ids are free, and the
+ * newest message stays; see {@link #isOvergrown}.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
 
