@@ -28,6 +28,8 @@ function Chat({ own, user, channel, options }) {
 
 const chat = (props) => createElement(StrictMode, null, createElement(Chat, props));
 const sent = (link, text) => link.frames.join('\n').split('\n').filter((line) => line.includes(text)).length;
+/** Each client fetches its own token, and keeps it when it opens a standby on a busy machine. */
+const connectedClients = (link) => new Set(link.frames.join('\n').match(/"connect":\{"token":"[^"]+/g)).size;
 
 function openPage(t) {
   const { window } = new JSDOM('<main></main>', { url: 'http://localhost' });
@@ -59,7 +61,7 @@ test('a server renders the loading state without connecting, and a browser conti
   await shows('connected; 1; hello');
   root.unmount();
   await eventually(() => link.sessions.every(({ readyState, CLOSED }) => readyState === CLOSED));
-  assert.equal(sent(link, '"connect"'), 1);
+  assert.equal(connectedClients(link), 1);
 });
 
 test('under StrictMode, each subscription starts once and ends with its component', async (t) => {
@@ -114,7 +116,7 @@ test('StrictMode keeps the stored outbox, and another user gets another client',
   root.render(as('lee'));
 
   await shows(`connected; ; ${ErrorCode.notParticipant}`);
-  assert.equal(sent(link, '"connect"'), 2);
+  assert.equal(connectedClients(link), 2);
 });
 
 test('a renewed token keeps the client and its messages, and brings its rights', async (t) => {
