@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
 import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -86,6 +87,31 @@ class RequiredAccessIT {
         running.clear();
         assertRefused("missing", config("us-a", OMITTED));
         assertRefused("none", config("us-b", NONE));
+    }
+
+    @Test
+    void aBrowsersProducerContinuesBetweenOpenAndProtectedNodes() {
+        String edge = "  edge: {listen: '127.0.0.1:0'}\n";
+        found(edge, "us-a", "us-b", "us-c");
+        restart("us-a", controlled + edge);
+        String token = AccessCluster.bare(ANN);
+        List<String> path = List.of("us-b", "us-a", "us-b");
+
+        for (int sequence = 1; sequence <= path.size(); sequence++) {
+            String address = running.get(path.get(sequence - 1)).edgeAddress().orElseThrow();
+            String publish = """
+                    {"method": "skein.publish",
+                     "data": {"channel": "chat:moving", "data": 1, "producer": "0123456789abcdef", "sequence": %d}}
+                    """.formatted(sequence).replace("\n", "");
+            int serial = sequence;
+            eventually(() -> {
+                try (EdgeClient client = new EdgeClient(address)) {
+                    client.ask("connect", "{\"token\": \"" + token + "\"}");
+                    JsonNode reply = client.ask("rpc", publish);
+                    assertEquals(serial, reply.at("/rpc/data/offset").asInt(), reply::toString);
+                }
+            });
+        }
     }
 
     @Test

@@ -47,6 +47,15 @@ public final class ParsedToken {
         return new ParsedToken(jwt, object("claims", parts[1]), token.length());
     }
 
+    /** The claim {@code sub}, without a check of the signature. Empty if the text is no token with a subject. */
+    public static String unverifiedSubject(String token) {
+        try {
+            return !token.isEmpty() && parse(token).claims.get("sub") instanceof String subject ? subject : "";
+        } catch (RefusedCredential malformed) {
+            return "";
+        }
+    }
+
     /** Decodes the header or the claims. */
     public static Map<String, Object> object(String name, String base64) throws RefusedCredential {
         try {

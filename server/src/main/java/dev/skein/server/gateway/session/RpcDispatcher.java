@@ -100,7 +100,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, Sessi
 
     private void publish(int commandId, RpcPublishRequest request) {
         requireChannel(request.getChannel());
-        asking.publish(ClientPublish.of(commandId, request, session.credential().user()));
+        asking.publish(ClientPublish.of(commandId, request, session.credential().producerUser()));
     }
 
     private void history(int commandId, RpcHistoryRequest request) {

@@ -7,6 +7,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.jwt.ParsedToken;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -31,6 +32,9 @@ final class SessionCredential {
 
     /** Null: access isn't controlled, or the session isn't open. */
     private @Nullable Caller caller;
+
+    /** Without access control: the subject of the client's token, which nobody has checked. */
+    private String claimedUser = "";
 
     private long expiredNanos;
 
@@ -68,6 +72,11 @@ final class SessionCredential {
         return caller == null ? "" : caller.user();
     }
 
+    /** Whom the client's producers belong to. Open and protected nodes agree, so a retry can move between them. */
+    String producerUser() {
+        return caller == null ? claimedUser : caller.user();
+    }
+
     /** @throws IllegalArgumentException if a request names a user */
     String userUnlessNamed(String named) {
         Checks.check(named.isEmpty(), "user", Printable.excerpt(named), "none: a client reads as its own user");
@@ -77,6 +86,7 @@ final class SessionCredential {
     /** Whether the client may come in; if not, it has been told. */
     boolean admits(int commandId, String token) {
         if (parts.access().isEmpty()) {
+            claimedUser = ParsedToken.unverifiedSubject(token);
             return true;
         }
         AccessControl access = parts.access().get();
