@@ -31,6 +31,7 @@ import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
+import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.runtime.Cleanup;
 import dev.skein.server.runtime.NodeContext;
@@ -91,7 +92,10 @@ final class RunningMessaging implements AutoCloseable {
                         context.loops().edge()));
         cleanup.add(services);
         deadLetters = new DeadLetterPublisher(services);
-        letterRelay = cleanup.add(new LetterRelay(services, deadLetters::inFlight));
+        letterRelay = cleanup.add(new LetterRelay(
+                services,
+                new ControlPlane(replication, services.calls(), context.time(), context.random()),
+                deadLetters::inFlight));
         groups = new ConsumerGroups(services);
         MessagingCalls grpc = new MessagingCalls(services);
         gateway = context.config()

@@ -124,6 +124,8 @@ public final class ControlMachine {
             case IMPORT_REVOCATIONS -> RevocationRules.importAll(next, command);
             case HOLD_REVOCATIONS -> RevocationRules.hold(next, command);
             case CHANGE_HOOKS -> RequiredHooks.change(next, command.getChangeHooks());
+            case CLOSE_DEAD_LETTER_CHANNEL ->
+                DeadLetterChannels.close(next, ChannelName.parse(command.getCloseDeadLetterChannel()));
             case RAISE_FEATURE_LEVEL -> FeatureGate.raise(next, command.getRaiseFeatureLevel());
             case DELETE_NAMESPACE -> {
                 NamespaceLifecycle.delete(next, command.getDeleteNamespace());

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channels that are closed to users because a consumer group has named them for its dead letters. Letters outlive
+ * The channels that are closed to users because a consumer group has named them, or they hold its letters. Letters outlive
  * their group, so a channel stays closed for as long as its namespace exists. Immutable.
  *
  * @param names by namespace
@@ -70,7 +70,7 @@ public record DeadLetterChannels(Map<String, Set<String>> names) {
     }
 
     /** The namespace of a group from before feature level 7 may be missing. */
-    private static void close(ControlState.Builder next, ChannelName channel) throws ControlMachine.Refusal {
+    static void close(ControlState.Builder next, ChannelName channel) throws ControlMachine.Refusal {
         Namespace open = NamespaceLifecycle.find(next, channel.namespace())
                 .filter(found -> !found.getAccess().getDeadLetterChannelsList().contains(channel.name()))
                 .orElse(null);

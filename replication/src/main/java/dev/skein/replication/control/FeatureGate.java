@@ -78,6 +78,8 @@ public final class FeatureGate {
         }
         if (command.hasChangeHooks()) {
             require(state, FeatureLevel.SAFE_DEFAULTS, "required hooks");
+        } else if (command.hasCloseDeadLetterChannel()) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "closing a dead-letter channel");
         } else if (command.getAlterNamespace().getPresetValue() != 0) {
             require(state, FeatureLevel.SAFE_DEFAULTS, "adopting a preset");
         }

@@ -12,6 +12,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.Reply;
 import dev.skein.server.runtime.EventLoops;
 import dev.skein.wire.Errors;
@@ -48,13 +49,16 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
     private final MessagingServices messaging;
     private final Replication replication;
     private final LetterCommands commands;
+    private final ControlPlane control;
     private final Function<String, CompletableFuture<Void>> publishing;
     private final ThreadPoolExecutor threads;
     private final Map<ShardReplica, ShardRelay> relays = new ConcurrentHashMap<>();
     private final Semaphore settling = new Semaphore(SETTLING_MAX);
 
     /** @param publishing completes when the letters that this node is now publishing for a namespace have an outcome */
-    public LetterRelay(MessagingServices messaging, Function<String, CompletableFuture<Void>> publishing) {
+    public LetterRelay(
+            MessagingServices messaging, ControlPlane control, Function<String, CompletableFuture<Void>> publishing) {
+        this.control = control;
         this.messaging = messaging;
         this.replication = messaging.parts().replication();
         this.commands = new LetterCommands(messaging);
@@ -148,7 +152,7 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
     }
 
     private ShardRelay relay(ShardReplica replica) {
-        return relays.computeIfAbsent(replica, led -> new ShardRelay(led, messaging, commands));
+        return relays.computeIfAbsent(replica, led -> new ShardRelay(led, messaging, commands, control));
     }
 
     /** The threads are not interrupted, because that would close the files that they read. */

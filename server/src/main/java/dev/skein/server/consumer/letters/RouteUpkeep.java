@@ -1,18 +1,23 @@
 package dev.skein.server.consumer.letters;
 
+import dev.skein.core.ChannelName;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.IndexedLetter;
 import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.LetterRoute;
 import dev.skein.proto.replication.v1.LetterWatch;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.NamespaceLifecycle;
+import dev.skein.server.peer.ControlPlane;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The part of a pass for the shard's letters: each has a watch at its source for as long as both exist. */
-record RouteUpkeep(Pass pass) {
+record RouteUpkeep(Pass pass, ControlPlane control) {
 
     /** An empty route tells an erasure of its source to include this shard, also on a node that was down. */
     private static final long EMPTY_ROUTE_MILLIS = TimeUnit.DAYS.toMillis(7);
@@ -22,10 +27,22 @@ record RouteUpkeep(Pass pass) {
     void run() {
         pass.attempt(this::expire);
         for (LetterRoute route : pass.letters().routes()) {
+            pass.attempt(() -> close(route));
             pass.attempt(() -> {
                 check(route);
                 release(route);
             });
+        }
+    }
+
+    /** Only its letters show the channel of a group that was deleted below feature level 9. */
+    private void close(LetterRoute route) {
+        String name = ChannelName.parse(route.getChannel()).name();
+        if (FeatureGate.level(pass.state()) >= FeatureLevel.SAFE_DEFAULTS
+                && route.getReleasedThrough() < route.getLastSerial()
+                && !pass.own().getAccess().getDeadLetterChannelsList().contains(name)) {
+            pass.commands()
+                    .await(control.propose(ControlCommand.newBuilder().setCloseDeadLetterChannel(route.getChannel())));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.skein.proto.replication.v1.LetterRoute;
 import dev.skein.proto.replication.v1.LetterSummary;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.ControlPlane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class ShardRelay {
     private final ShardReplica replica;
     private final MessagingServices messaging;
     private final LetterCommands commands;
+    private final ControlPlane controlPlane;
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     // Guarded by this: what the last complete pass began with, and the failed passes since.
@@ -37,7 +39,8 @@ final class ShardRelay {
     private int failures;
     private long failedNanos;
 
-    ShardRelay(ShardReplica replica, MessagingServices messaging, LetterCommands commands) {
+    ShardRelay(ShardReplica replica, MessagingServices messaging, LetterCommands commands, ControlPlane controlPlane) {
+        this.controlPlane = controlPlane;
         this.replica = replica;
         this.messaging = messaging;
         this.commands = commands;
@@ -96,7 +99,7 @@ final class ShardRelay {
         Pass pass = new Pass(replica, state, own, commands, new ArrayList<>());
         pass.attempt(new Retractions(pass)::run);
         new Adoption(pass, messaging.fanout().reads()).run();
-        new RouteUpkeep(pass).run();
+        new RouteUpkeep(pass, controlPlane).run();
         if (state.getNamespaceDeletions() != namespaceDeletions && pass.attempt(new Retractions(pass)::dropOrphans)) {
             namespaceDeletions = state.getNamespaceDeletions();
         }
