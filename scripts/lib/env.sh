@@ -72,10 +72,6 @@ skein_build() {
       skein_build_progress >&2 || exit 1
     touch "$built"
     rm -rf "$skein_root/.skein/cache"
-    # Fault runs and benchmarks start many nodes. For one cluster, the archives cost more than they save.
-    [[ -n "$module" ]] || exit 0
-    printf '  class archives\n' >&2
-    env -u SKEIN_MAIN -u SKEIN_CLASSPATH "$skein_launcher" --create-class-archives || true
   ) 9> "$skein_root/.skein/build.lock" || skein_fail "the build failed; see the lines above"
 }
 
@@ -83,7 +79,11 @@ skein_build() {
 skein_exec() {
   skein_build
   [[ -x "$skein_launcher" ]] || skein_fail "$skein_launcher: not found (expected: built by mvn package)"
-  exec "$skein_launcher" "$@"
+  # The deliberate defects of --mutation are test code, and not in the archive.
+  local defects
+  # shellcheck disable=SC2012 # Maven chooses the names
+  defects="$(ls -t "$skein_root"/replication/target/skein-replication-*-tests.jar | head -n 1)"
+  SKEIN_CLASSPATH="${SKEIN_CLASSPATH:+$SKEIN_CLASSPATH:}$defects" exec "$skein_launcher" "$@"
 }
 
 # skein_exec_test MAIN [ARG...]: the same for a program of the system tests, which are not in the archive.

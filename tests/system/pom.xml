@@ -71,15 +71,14 @@
             <configuration>
               <skip>${slow.skip}</skip>
               <target>
-                <property name="cache" location="${project.build.directory}/class-archives"/>
                 <delete file="${class.archive}" quiet="true"/>
-                <delete dir="${cache}" quiet="true"/>
-                <exec executable="${installation}/bin/skein" failonerror="true">
+                <exec executable="bash" failonerror="true">
                   <env key="JAVA_HOME" value="${java.home}"/>
-                  <env key="SKEIN_CACHE" value="${cache}"/>
-                  <arg value="--create-class-archives"/>
+                  <env key="SKEIN_JAVA_OPTS" value="-XX:ArchiveClassesAtExit=${class.archive}"/>
+                  <arg value="-c"/>
+                  <arg value='coproc exec "$0" dev --port 0 --json; read -r ready &lt;&amp; "$COPROC"; kill $!; wait $!'/>
+                  <arg value="${installation}/bin/skein"/>
                 </exec>
-                <move tofile="${class.archive}"><fileset dir="${cache}" includes="*/node.jsa"/></move>
               </target>
             </configuration>
           </execution>

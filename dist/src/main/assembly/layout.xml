@@ -120,7 +120,6 @@
         <include>dev.skein:skein-backup</include>
         <include>dev.skein:skein-cli</include>
         <include>dev.skein:skein-local-cluster</include>
-        <include>dev.skein:skein-replication:test-jar</include>
         <include>dev.skein:skein-dist</include>
       </includes>
       <fileMode>0644</fileMode>

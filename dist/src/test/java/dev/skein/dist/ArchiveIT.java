@@ -31,24 +31,6 @@ class ArchiveIT {
     private static final String READY = "Skein is ready";
     private static final long MEBIBYTE = 1 << 20;
 
-    /** A runtime that prints its arguments, and stands in for training and assembly. It loads only an empty cache. */
-    private static final String STAND_IN_JAVA_25 = """
-            set -e
-            mkdir -p new/bin
-            echo 'JAVA_VERSION="25.0.2"' > new/release
-            cat > new/bin/java << 'END'
-            #!/bin/bash
-            case "$*" in
-              *TrainingRun*) mkdir "${@: -3:1}" ;;
-              *AOTMode=create*) touch ../node.aot ;;
-              *AOTMode=on*) test ! -s new/cache/node-*.aot ;;
-              *) echo "$*" ;;
-            esac
-            END
-            chmod +x new/bin/java
-            export JAVA_HOME=$PWD/new SKEIN_CACHE=$PWD/new/cache
-            """;
-
     @TempDir
     static Path root;
 
@@ -93,9 +75,7 @@ class ArchiveIT {
         assertTrue(classPath.contains("skein-server"), classPath);
         String tools = "junit|jmh|archunit|jqwik|jazzer|kafka|jnats|-tests|benchmarks|local-cluster|skein-cli|tools/";
         assertFalse(Pattern.compile(tools).matcher(classPath).find(), classPath);
-        String inJars = installation.run(
-                0, "grep -la -e HastyLeader.class -e InMemoryShardStore.class -r '" + installation.home() + "/lib'");
-        assertTrue(inJars.strip().matches("[^\\n]*/lib/tools/skein-replication-[^/]*-tests\\.jar"), inJars);
+        installation.run(1, "grep -la -e HastyLeader.class -e InMemoryShardStore.class -r '" + installation.home() + "/lib'");
     }
 
     @Test
@@ -233,65 +213,41 @@ class ArchiveIT {
     }
 
     @Test
-    void commandsLoadTheirClassesFromTheArchives() throws IOException {
-        String loaded = installation.run(0, """
-                set -e
-                unset SKEIN_CACHE
-                skein --create-class-archives
-                export SKEIN_JAVA_OPTS=-Xlog:class+load
-                { skein dev --help; skein --version; } | grep -E 'dev.skein.*Main '
-                skein server --version | grep -E 'SkeinServerMain '
-                archive=$(echo ~/.cache/skein/classes-*/node.jsa)
-                grep -aq PeerLink "$archive" && echo "has the classes of replication"
-                chmod u+w "$archive"
-                dd if=/dev/zero of="$archive" bs=1048576 seek=1 count=8 conv=notrunc 2> /dev/null
-                skein server --version | grep -E 'SkeinServerMain ' | sed 's/^/corrupt: /'
-                """);
-        assertTrue(loaded.contains("DevMain source: shared objects file"), loaded);
-        assertTrue(loaded.contains("SkeinMain source: shared objects file"), loaded);
-        assertTrue(loaded.contains("SkeinServerMain source: shared objects file"), loaded);
-        assertTrue(loaded.contains("has the classes of replication"), loaded);
-        assertTrue(
-                Pattern.compile("corrupt: .*SkeinServerMain source: file:")
-                        .matcher(loaded)
-                        .find(),
-                loaded);
+    void commandsWriteTheirArchivesAndReplaceACorruptOne() throws IOException {
+        int port = freePort();
+        String cached = "unset SKEIN_CACHE; export SKEIN_ENDPOINTS=127.0.0.1:" + port + "\n";
+        String source = "SKEIN_JAVA_OPTS=-Xlog:class+load skein %s | grep -E '%s source'\n";
+        String publish = source.formatted("publish room hello", "SkeinMain");
+        try (Shell dev = installation.start(cached + "exec skein dev --port " + port)) {
+            dev.awaitOutput(READY);
+            installation.run(0, cached + "skein publish --help; test -z \"$(ls ~/.cache/skein/*)\"");
+            assertTrue(installation.run(0, cached + publish).contains("source: file:"));
+            assertTrue(installation.run(0, cached + publish).contains("source: shared objects file"));
+
+            installation.run(0, """
+                    archive=$(echo ~/.cache/skein/classes-*/client.jsa)
+                    chmod u+w "$archive"
+                    dd if=/dev/zero of="$archive" bs=1048576 seek=1 count=8 conv=notrunc
+                    """);
+            assertTrue(installation.run(0, cached + publish).contains("source: file:"));
+            assertTrue(installation.run(0, cached + publish).contains("source: shared objects file"));
+            dev.close();
+            assertEquals(0, dev.waitForExit());
+        }
+        String loaded = installation.run(0, cached + source.formatted("dev --help", "DevMain"));
+        assertTrue(loaded.contains("source: shared objects file"), loaded);
     }
 
     @Test
-    void aServerGetsTheAotCacheOfItsOwnRuntimeUnlessTheUserChoosesOne() throws IOException {
-        List<String> starts =
-                installation.run(0, STAND_IN_JAVA_25 + """
-                        skein server
-                        skein --create-aot-cache > /dev/null
-                        skein server
-                        SKEIN_JAVA_OPTS=-Xshare:off skein server
-                        SKEIN_CACHE=off skein server
-                        echo 'JAVA_VERSION="25.0.3"' > new/release
-                        skein server
-                        echo 'JAVA_VERSION="25.0.2"' > new/release
-                        echo damage >> new/cache/node-*.aot
-                        skein server 2> /dev/null
-                        ls "$SKEIN_CACHE"
-                        """).lines().toList();
-        assertEquals(7, starts.size(), starts::toString);
-        assertTrue(starts.get(0).contains("-XX:+UseCompactObjectHeaders"), starts::toString);
-        assertEquals(
-                List.of(false, true, false, false, false, false),
-                starts.stream()
-                        .limit(6)
-                        .map(start -> start.contains("-XX:AOTCache="))
-                        .toList(),
-                starts::toString);
-        assertTrue(starts.get(6).matches("node-\\d+\\.aot"), starts::toString);
+    void aCommandRunsWithoutAWritableCache() throws IOException {
+        String refused = installation.run(2, "touch file; SKEIN_CACHE=$PWD/file/cache skein publish");
+        assertFalse(refused.contains("cache"), refused);
     }
 
     @Test
-    void namesWhatPreventsAnAotCache() throws IOException {
-        String unwritable = installation.run(
-                1, STAND_IN_JAVA_25 + "export SKEIN_CACHE=new/release/cache; skein server; skein --create-aot-cache");
-        assertTrue(unwritable.contains("SkeinServerMain"), unwritable);
-        assertTrue(unwritable.contains("SKEIN_CACHE: new/release/cache (expected: a writable directory)"), unwritable);
+    void aDeliberateDefectNeedsACheckout() throws IOException {
+        String refused = installation.run(2, "skein drill --mutation ack-before-commit");
+        assertTrue(refused.contains("scripts/drill"), refused);
     }
 
     private static String complete(String words) throws IOException {

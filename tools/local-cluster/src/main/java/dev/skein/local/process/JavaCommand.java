@@ -95,6 +95,7 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
         // The archive fits only the object layout that the launcher uses.
         return List.of(
                 "-XX:SharedArchiveFile=" + archive,
+                "-XX:+VerifySharedSpaces",
                 "-XX:+UseCompactObjectHeaders",
                 "-Xlog:disable",
                 "-Xlog:all=error,cds=off:stderr");

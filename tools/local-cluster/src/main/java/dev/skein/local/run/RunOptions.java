@@ -1,5 +1,6 @@
 package dev.skein.local.run;
 
+import dev.skein.core.Checks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +9,9 @@ import picocli.CommandLine.Option;
 
 /** The options that the drill and the fault tests share. */
 public final class RunOptions {
+
+    /** Only the test jar of the module replication has it. */
+    private static final String DEFECTS = "/META-INF/services/dev.skein.replication.group.LeaderDefects";
 
     @Option(
             names = "--regions",
@@ -37,7 +41,7 @@ public final class RunOptions {
     @Option(
             names = "--mutation",
             paramLabel = "NAME",
-            description = "Run the nodes with a deliberate defect, such as ack-before-commit, to test the checks.")
+            description = "In a checkout: run the nodes with a deliberate defect, such as ack-before-commit.")
     private String mutation = "";
 
     public List<String> regions() {
@@ -65,6 +69,11 @@ public final class RunOptions {
 
     /** Empty for nodes without a defect. */
     public String mutation() {
+        Checks.check(
+                mutation.isEmpty() || RunOptions.class.getResource(DEFECTS) != null,
+                "--mutation",
+                mutation,
+                "none outside a checkout, where scripts/drill adds the defects");
         return mutation;
     }
 }
