@@ -364,7 +364,6 @@ public final class BenchMain implements Callable<Integer> {
             wanted.addAll(targets.release(commit, ReleasedBuild.fromHistory(repository, commit, progress)));
         }
         peers.forEach(peer -> wanted.add(targets.peer(peer)));
-        wanted.addAll(targets.ceilings());
         return wanted;
     }
 

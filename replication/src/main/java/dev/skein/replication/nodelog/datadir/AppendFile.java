@@ -48,7 +48,6 @@ public interface AppendFile extends AutoCloseable {
                 if (!Mutation.LOG_NOT_SYNCED.isOn()) {
                     channel.force(false);
                 }
-                SlowSync.pause();
             }
 
             @Override

@@ -100,7 +100,6 @@ public final class SlotFile implements AutoCloseable {
         put(slot, (sequence + 1) % 2);
         fault.beforeSync();
         channel.force(false);
-        SlowSync.pause();
         put(slot, sequence % 2);
         failed = false;
         sequence++;

@@ -26,41 +26,12 @@ public interface RunningTarget extends AutoCloseable {
     TargetClient connect(Aim aim, int inFlightMax) throws IOException;
 
     /**
-     * A client that stays at one server; empty when the system has no such thing.
-     *
-     * @param server its place among {@link #servers}
-     */
-    default Optional<TargetClient> connectAt(int server, int inFlightMax) {
-        return Optional.empty();
-    }
-
-    /**
-     * A client whose subscriptions are streams of their own, all to the first server.
-     *
-     * @param connections that the streams share
-     * @throws UnsupportedOperationException when the system has no such thing
-     */
-    default TargetClient connectStreams(int connections) throws IOException {
-        throw new UnsupportedOperationException("no streams");
-    }
-
-    /**
      * A client whose subscriptions are WebSockets of their own, all to one server. It only listens.
      *
      * @throws UnsupportedOperationException when the system has no such thing
      */
     default TargetClient connectSockets() throws IOException {
         throw new UnsupportedOperationException("no WebSockets");
-    }
-
-    /**
-     * A client that hears refusals as the servers say them.
-     *
-     * @param connections that it publishes over, spread over the servers
-     * @throws UnsupportedOperationException when the system has no such thing
-     */
-    default SectionClient connectSections(int connections, SectionClient.Answers answers) throws IOException {
-        throw new UnsupportedOperationException("no sections");
     }
 
     /**
@@ -94,11 +65,6 @@ public interface RunningTarget extends AutoCloseable {
     /** Has every replica take a snapshot, and returns how many did; 0 if the system has no such request. */
     default int snapshot() {
         return 0;
-    }
-
-    /** Changes the age at which messages expire; zero keeps them. */
-    default void retainFor(Duration age) {
-        throw new UnsupportedOperationException("no change of retention");
     }
 
     /** The process that leads the channel's shard now. */

@@ -67,9 +67,6 @@ public final class BarChart {
         if (row.workload().equals("latency")) {
             return Optional.of(Figure.P99_MS);
         }
-        if (row.workload().equals("nodes")) {
-            return Optional.of(Figure.SERVER_CPU);
-        }
         return ABOUT.stream()
                 .filter(figure -> row.figures().get(figure).isPresent())
                 .findFirst();

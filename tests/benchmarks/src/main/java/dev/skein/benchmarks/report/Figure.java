@@ -14,14 +14,9 @@ public enum Figure {
     DELIVERY_P50_MS("deliveryP50Ms", "deliv p50", 2, false),
     DELIVERY_P99_MS("deliveryP99Ms", "deliv p99", 2, false),
     DELIVERY_P999_MS("deliveryP999Ms", "deliv p99.9", 2, false),
-    /** Publish to acknowledgement for a client that has nothing to do with the load but to be at the same node. */
-    BYSTANDER_P50_MS("bystanderP50Ms", "bystander p50", 1, false),
-    BYSTANDER_P99_MS("bystanderP99Ms", "bystander p99", 1, false),
     /** The time to read a channel's newest page, and its median by that of a publish. */
     PAGE_P50_MS("pageP50Ms", "page p50", 2, false),
     PAGE_P99_MS("pageP99Ms", "page p99", 2, false),
-    P99_BY_QUIET("p99ByQuiet", "p99/without", 2, false),
-    EXPIRY_SECONDS("expirySeconds", "expiry s", 0, false),
     PAGE_BY_PUBLISH("pageByPublish", "page/publish", 2, false),
     /** The median time of a folded page by that of a plain one. */
     FOLDED_BY_PLAIN("foldedByPlain", "folded/plain", 2, false),
@@ -46,12 +41,6 @@ public enum Figure {
     SERVER_CPU("serverCpuSecPerMillion", "srv cpu-s/M", 2, false),
     /** Processor seconds of the load generator for a million messages. */
     CLIENT_CPU("clientCpuSecPerMillion", "cli cpu-s/M", 2, false),
-    /** Messages that were sent to a system that was to be overloaded, a second. */
-    OFFERED_PER_SEC("offeredPerSec", "offered/s", 0, true),
-    /** Messages that it refused as OVERLOADED with a delay after which to try again, a second. */
-    REFUSED_PER_SEC("refusedPerSec", "refused/s", 0, false),
-    /** Messages that were refused in another way, in all. */
-    REFUSED_OTHERWISE("refusedOtherwise", "refused else", 0, false),
     /** Messages that were acknowledged and couldn't be read back. */
     MISSING("ackedButMissing", "missing", 0, false),
     /** From the end of an overload until latency was normal again. */
@@ -64,45 +53,21 @@ public enum Figure {
     DELIVERY_BEYOND_P99_MS("deliveryBeyondOneWayP99Ms", "deliv-way p99", 2, false),
     /** Percent of one core that all servers together take. */
     IDLE_CPU("cpuPercentOfCore", "cpu %core", 1, false),
-    /** The same for the WAN emulator. */
-    EMULATOR_CPU("emulatorCpuPercentOfCore", "emulator %core", 1, false),
     /** TCP payload bytes between regions, in both directions, per byte of message payload and remote region. */
     WAN_PER_PAYLOAD_BYTE("wanBytesPerPayloadByte", "wan B/B", 2, false),
     /** The same bytes, and the least number of packets that carry them, per message and remote region. */
     WAN_BYTES("wanBytesPerMessage", "wan B/msg", 0, false),
     WAN_PACKETS("wanPacketsPerMessage", "wan packets/msg", 2, false),
-    /** Bytes and packets between all regions, per second. */
-    WAN_BYTES_PER_SEC("wanBytesPerSec", "wan B/s", 0, false),
-    WAN_PACKETS_PER_SEC("wanPacketsPerSec", "wan packets/s", 0, false),
     /** Throughput in the first and second period after a start (usually 30 s each), and the second by the warm one. */
     FIRST_PERIOD_PER_SEC("firstPeriodMsgsPerSec", "first msg/s", 0, true),
     SECOND_PERIOD_PER_SEC("secondPeriodMsgsPerSec", "second msg/s", 0, true),
     SECOND_PERIOD_SHARE("secondPeriodByWarm", "second/warm", 2, true),
     /** Resident memory of the largest server. */
     RSS_MIB("rssMiB", "rss MiB", 0, false),
-    /** Resident memory of a server that one more channel takes, in bytes. */
-    RESIDENT_PER_CHANNEL("residentBytesPerChannel", "B/channel", 0, false),
-    /** Heap in use that one more channel takes, in bytes. */
-    HEAP_PER_CHANNEL("heapBytesPerChannel", "heap B/channel", 0, false),
-    /** Heap in use with all channels, of one server. */
-    HEAP_MIB("heapMiB", "heap MiB", 0, false),
     /** Resident memory of a server that one more shard's replica takes. */
     RESIDENT_PER_REPLICA("residentKibPerReplica", "KiB/replica", 0, false),
     /** Heap in use that one more idle connection takes, in bytes. */
     HEAP_PER_CONNECTION("heapBytesPerConnection", "heap B/conn", 0, false),
-    /** Resident memory of a server that one more idle connection takes, in bytes. */
-    RESIDENT_PER_CONNECTION("residentBytesPerConnection", "B/conn", 0, false),
-    /** Clients of a lost region that went on elsewhere, in percent. */
-    RESUMED_PERCENT("resumedPercent", "resumed %", 2, true),
-    /** From the loss until a client went on elsewhere. */
-    RESUMED_P50_MS("resumedP50Ms", "resumed p50", 0, false),
-    RESUMED_P99_MS("resumedP99Ms", "resumed p99", 0, false),
-    /** Publish to delivery for clients of the other regions: before the loss, and from the loss until all went on. */
-    OTHERS_BEFORE_P99_MS("othersBeforeP99Ms", "others p99", 2, false),
-    OTHERS_DURING_P99_MS("othersDuringP99Ms", "p99 during", 2, false),
-    /** The same for those of them that have a WebSocket. */
-    BROWSERS_BEFORE_P99_MS("browsersBeforeP99Ms", "browsers p99", 2, false),
-    BROWSERS_DURING_P99_MS("browsersDuringP99Ms", "browsers during", 2, false),
     /** From the launch of more gateways until all were ready. */
     READY_SECONDS("readySeconds", "ready s", 1, false),
     /** From their launch until every gateway had within 10 % of the mean of the connections. */
@@ -111,11 +76,6 @@ public enum Figure {
     UNEVEN_PERCENT("unevenPercent", "uneven %", 1, false),
     /** From SIGTERM until the gateways had ended and their clients were connected elsewhere. */
     DRAIN_SECONDS("drainSeconds", "drain s", 1, false),
-    /** Gateways that an autoscaler ran: the most, and at the end. */
-    GATEWAYS_PEAK("gatewaysPeak", "gateways peak", 0, false),
-    GATEWAYS_END("gatewaysEnd", "gateways end", 0, false),
-    /** The highest utilization that any gateway reported. */
-    UTILIZATION_PEAK("utilizationPeak", "util peak", 2, false),
     /** From the first viewer's connect until all had their rooms open. */
     JOIN_SECONDS("joinSeconds", "join s", 1, false),
     /** CPU time of all servers for one viewer's connect and rooms, in microseconds. */

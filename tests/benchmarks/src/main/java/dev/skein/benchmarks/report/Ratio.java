@@ -37,7 +37,7 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
         List<Ratio> ratios = new ArrayList<>();
         for (Row row : rows) {
             for (Row peer : rows) {
-                boolean pair = row.system().equals(ours) && isPeer(peer, ours) && row.isComparableWith(peer);
+                boolean pair = row.system().equals(ours) && !peer.system().equals(ours) && row.isComparableWith(peer);
                 boolean fair =
                         row.durability().equals(strongest) || !peer.durability().equals(strongest);
                 if (pair && fair) {
@@ -48,30 +48,16 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
         return ratios;
     }
 
-    private static boolean isPeer(Row row, String ours) {
-        return !row.system().equals(ours) && !row.system().startsWith(ours + "-");
-    }
-
-    /**
-     * Rows of one system against each other: a variant of it against itself, more channels against the fewest, and
-     * more nodes against three.
-     */
+    /** Rows of one system against each other: more channels against the fewest. */
     public static List<Ratio> within(List<Row> rows) {
         List<Ratio> ratios = new ArrayList<>();
         for (Row row : rows) {
             rows.stream()
-                    .filter(base -> isVariant(row, base) || hasMoreChannels(row, base) || hasMoreNodes(row, base))
+                    .filter(base -> hasMoreChannels(row, base))
                     .min(Comparator.comparingInt(base -> base.shape().channels()))
                     .ifPresent(base -> ratios.add(between(row, base)));
         }
         return ratios;
-    }
-
-    /** A variant is called after its system: {@code skein-slow}. */
-    private static boolean isVariant(Row row, Row base) {
-        return row.isComparableWith(base)
-                && row.durability().equals(base.durability())
-                && row.system().startsWith(base.system() + "-");
     }
 
     private static boolean hasMoreChannels(Row row, Row base) {
@@ -80,13 +66,6 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
                 && row.isSameSystemAs(base)
                 && shape.channels() > base.shape().channels()
                 && shape.withChannels(base.shape().channels()).equals(base.shape());
-    }
-
-    private static boolean hasMoreNodes(Row row, Row base) {
-        return row.workload().equals(base.workload())
-                && row.isSameSystemAs(base)
-                && row.shape().nodes() > Shape.USUAL_NODES
-                && row.shape().withNodes(Shape.USUAL_NODES).equals(base.shape());
     }
 
     private static Ratio between(Row ours, Row theirs) {

@@ -168,9 +168,6 @@ public final class ResultTable {
     }
 
     private static String against(Shape ours, Shape theirs) {
-        if (ours.nodes() != theirs.nodes()) {
-            return " against " + theirs.nodes() + " nodes";
-        }
         return ours.channels() == theirs.channels() ? "" : " against " + number(theirs.channels(), 0);
     }
 

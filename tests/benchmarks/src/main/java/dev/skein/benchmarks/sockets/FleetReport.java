@@ -14,8 +14,4 @@ public record FleetReport(int size, int resumed, Resumed resumedNanos, long deli
 
     /** Percentiles over clients. */
     public record Resumed(long p50, long p99) {}
-
-    public boolean allResumed() {
-        return resumed == size;
-    }
 }

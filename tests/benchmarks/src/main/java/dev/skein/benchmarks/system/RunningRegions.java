@@ -19,19 +19,6 @@ public interface RunningRegions extends RunningTarget {
      */
     TargetClient connectIn(String region, int inFlightMax) throws IOException;
 
-    /** A client that only listens, with a WebSocket for each subscription, beside the region's node. */
-    TargetClient connectSocketsIn(String region);
-
-    /** The process of the region's node. */
-    ServerProcess serverIn(String region);
-
-    /**
-     * Clients with a WebSocket each to the region's node, which go on at the others when they lose it.
-     *
-     * @param channels of the clients, in turn
-     */
-    FleetProcess connectFleet(String region, List<String> channels, int size) throws IOException;
-
     /** Round trip between two regions. */
     long rttNanos(String from, String to);
 

@@ -74,23 +74,8 @@ final class RunningSkein implements RunningGateways {
     }
 
     @Override
-    public Optional<TargetClient> connectAt(int server, int inFlightMax) {
-        return Optional.of(connectTo(endpoints.get(server), inFlightMax));
-    }
-
-    @Override
-    public TargetClient connectStreams(int connections) {
-        return new StreamClient(endpoints.get(0), SkeinTarget.NAMESPACE + ":", connections);
-    }
-
-    @Override
     public TargetClient connectSockets() {
         return new EdgeSockets(edges.get(0), SkeinTarget.NAMESPACE + ":");
-    }
-
-    @Override
-    public SectionClient connectSections(int connections, SectionClient.Answers answers) {
-        return new SectionStreams(endpoints, SkeinTarget.NAMESPACE + ":", connections, answers);
     }
 
     @Override
@@ -118,15 +103,6 @@ final class RunningSkein implements RunningGateways {
     private SkeinClientBuilder builder(List<String> nodes) {
         SkeinClientBuilder builder = SkeinClient.builder().endpoints(nodes).agent("skein-bench");
         return files.clientTls().map(builder::tls).orElse(builder);
-    }
-
-    @Override
-    public void retainFor(Duration age) {
-        try (SkeinClient client = builder().build()) {
-            BlockingClient.await(client.admin()
-                    .alterNamespace(NamespaceChange.of(SkeinTarget.NAMESPACE)
-                            .withRetention(Retention.unlimited().withAge(age))));
-        }
     }
 
     @Override

@@ -30,33 +30,6 @@ record RunningSkeinRegions(RunningSkein cluster, ServerProcess wan, List<NodeRec
     }
 
     @Override
-    public TargetClient connectSocketsIn(String region) {
-        return new EdgeSockets(node(region).edge(), SkeinTarget.NAMESPACE + ":");
-    }
-
-    @Override
-    public ServerProcess serverIn(String region) {
-        return servers().stream()
-                .filter(server -> server.name().equals(node(region).id()))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    @Override
-    public FleetProcess connectFleet(String region, List<String> channels, int size) throws IOException {
-        List<String> addresses = new ArrayList<>(List.of(node(region).edge()));
-        nodes.stream()
-                .filter(node -> !node.region().equals(region))
-                .map(NodeRecord::edge)
-                .forEach(addresses::add);
-        List<String> names = channels.stream()
-                .map(channel -> SkeinTarget.NAMESPACE + ":" + channel)
-                .toList();
-        return new FleetProcess(
-                addresses, names, size, logs.resolve("fleet.log").toFile());
-    }
-
-    @Override
     public long rttNanos(String from, String to) {
         int millis =
                 SkeinRegionsTarget.rttMillis(regions().indexOf(from), regions().indexOf(to));

@@ -56,10 +56,6 @@ public final class RunningWan implements RunningTarget {
         return cluster.connectTo(first.client(), inFlightMax);
     }
 
-    public long emulatorPid() {
-        return emulator.pid();
-    }
-
     /** Since the start. */
     public Traffic traffic() throws IOException {
         return betweenRegions(control.paths().get("paths"), regionOfNode);

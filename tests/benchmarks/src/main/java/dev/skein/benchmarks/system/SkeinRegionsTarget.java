@@ -23,7 +23,7 @@ import java.util.Set;
 record SkeinRegionsTarget(SkeinJvm jvm) implements Target {
 
     /** The only ones that it is for. */
-    static final Set<String> WORKLOADS = Set.of("regions", "socket-outage");
+    static final Set<String> WORKLOADS = Set.of("regions");
 
     static final List<String> REGIONS = List.of("us", "eu", "ap");
 

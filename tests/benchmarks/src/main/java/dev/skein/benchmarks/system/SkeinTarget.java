@@ -29,9 +29,8 @@ import java.util.stream.Collectors;
  *
  * @param name of Skein, or of Skein with something changed
  * @param toLeaders whether the client publishes straight to the leaders
- * @param only the one workload that it is for; empty: every one
  */
-public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String only) implements Target {
+public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders) implements Target {
 
     static final String NAMESPACE = "bench";
 
@@ -56,12 +55,8 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String o
 
     /** Their clients are not the Java client, and have no TLS. */
     private static final Set<String> PLAINTEXT_ONLY = Set.of(
-            "fanout-streams",
             "fanout-sockets",
-            "overload",
-            "idle-sockets",
             "gateways",
-            "gateway-ramp",
             "audience",
             "neighbour",
             "participants",
@@ -88,9 +83,7 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String o
 
     @Override
     public boolean suits(String workload) {
-        return only.isEmpty()
-                ? !SkeinRegionsTarget.WORKLOADS.contains(workload) && !SkeinWanTarget.WORKLOADS.contains(workload)
-                : only.equals(workload);
+        return !SkeinRegionsTarget.WORKLOADS.contains(workload) && !SkeinWanTarget.WORKLOADS.contains(workload);
     }
 
     @Override

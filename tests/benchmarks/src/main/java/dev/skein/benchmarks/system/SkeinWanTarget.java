@@ -21,7 +21,7 @@ import java.util.Set;
 record SkeinWanTarget(String name, SkeinJvm jvm) implements Target {
 
     /** The only ones that it is for. */
-    static final Set<String> WORKLOADS = Set.of("wan-chat", "wan-idle");
+    static final Set<String> WORKLOADS = Set.of("wan-chat");
 
     private static final List<String> REGIONS = SkeinRegionsTarget.REGIONS;
     private static final int VOTERS = 5;

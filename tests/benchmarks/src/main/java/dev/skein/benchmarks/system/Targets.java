@@ -15,9 +15,6 @@ public final class Targets {
     /** The one that the others are compared with. */
     public static final String SKEIN = "skein";
 
-    /** How much longer each fdatasync of {@code skein-slow} takes. */
-    private static final int SLOW_SYNC_MICROS = 2_000;
-
     private final SkeinJvm jvm;
     private final boolean toLeaders;
     private final Path kafkaJars;
@@ -34,20 +31,18 @@ public final class Targets {
     }
 
     public Target skein() {
-        return new SkeinTarget(SKEIN, jvm, toLeaders, "");
+        return new SkeinTarget(SKEIN, jvm, toLeaders);
     }
 
     /** The servers of a release, with today's client. Its name makes it a peer. */
     public List<Target> release(String commit, ReleasedBuild build) throws IOException {
         SkeinJvm released = jvm.of(build);
-        return List.of(new SkeinTarget(commit, released, toLeaders, ""), new SkeinWanTarget(commit, released));
+        return List.of(new SkeinTarget(commit, released, toLeaders), new SkeinWanTarget(commit, released));
     }
 
     /** Skein in circumstances that one workload is about. */
     public List<Target> variants() {
-        SkeinJvm slow = jvm.with(List.of("-Dskein.nodelog.slowSyncMicros=" + SLOW_SYNC_MICROS));
         return List.of(
-                new SkeinTarget(SKEIN + "-slow", slow, toLeaders, "slow-disk"),
                 new SkeinRegionsTarget(jvm),
                 new SkeinWanTarget(SKEIN, jvm));
     }
@@ -59,10 +54,5 @@ public final class Targets {
             case "nats" -> new NatsTarget();
             default -> throw new IllegalArgumentException(Checks.text("peers", name, "kafka or nats"));
         };
-    }
-
-    /** What the transport alone could do, for the workloads that ask for it. */
-    public List<Target> ceilings() {
-        return List.of(new BareGrpcTarget());
     }
 }

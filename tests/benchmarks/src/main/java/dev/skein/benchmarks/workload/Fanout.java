@@ -33,8 +33,6 @@ record Fanout(String name, String about, By by) implements Workload {
     private enum By {
         /** Nothing: all share the clients of a few connections. */
         CONNECTIONS,
-        /** A stream of a connection. */
-        STREAMS,
         /** A WebSocket to the edge. */
         SOCKETS
     }
@@ -51,11 +49,6 @@ record Fanout(String name, String about, By by) implements Workload {
 
     static Fanout overConnections() {
         return new Fanout("fanout", "copies a second to subscriptions that share a few connections", By.CONNECTIONS);
-    }
-
-    static Fanout overStreams() {
-        return new Fanout(
-                "fanout-streams", "copies a second to subscribers with a stream each, all at one node", By.STREAMS);
     }
 
     static Fanout overSockets() {
@@ -92,7 +85,6 @@ record Fanout(String name, String about, By by) implements Workload {
         private final LongAdder copies = new LongAdder();
         private final List<TargetClient> clients = new ArrayList<>();
         private final PublishLoad load;
-        private final Optional<Bystander> bystander;
 
         Copies(RunningTarget target, Shape shape, Settings settings) throws IOException {
             this.target = target;
@@ -104,7 +96,7 @@ record Fanout(String name, String about, By by) implements Workload {
                 copies.increment();
             };
             subscribe(channels.get(0), receiver);
-            TargetClient publisher = publisher();
+            TargetClient publisher = target.connect(Aim.THROUGHPUT, WINDOW_MAX);
             clients.add(publisher);
             load = PublishLoad.completing(
                     publisher,
@@ -113,24 +105,14 @@ record Fanout(String name, String about, By by) implements Workload {
                     new SendWindow(by == By.SOCKETS ? SOCKETS_WINDOW_MIN : WINDOW_MIN, WINDOW_MAX, System.nanoTime()),
                     acks,
                     () -> copies.sum() / shape.subscribers());
-            bystander = by == By.STREAMS
-                    ? target.connectAt(0, Bystander.IN_FLIGHT_MAX).map(Bystander::new)
-                    : Optional.empty();
             load.go(0);
             Measuring.letPass(settings.warmup());
-        }
-
-        /** Not at the node of the streams: there its publishes would gather behind the deliveries, which flatters the fan-out. */
-        private TargetClient publisher() throws IOException {
-            Optional<TargetClient> elsewhere =
-                    by == By.STREAMS ? target.connectAt(target.servers().size() - 1, WINDOW_MAX) : Optional.empty();
-            return elsewhere.isPresent() ? elsewhere.get() : target.connect(Aim.THROUGHPUT, WINDOW_MAX);
         }
 
         private void subscribe(String channel, Receiver receiver) throws IOException {
             int connections = Math.min(settings.connections(), shape.subscribers());
             if (by != By.CONNECTIONS) {
-                TargetClient client = by == By.STREAMS ? target.connectStreams(connections) : target.connectSockets();
+                TargetClient client = target.connectSockets();
                 clients.add(client);
                 client.subscribe(Collections.nCopies(shape.subscribers(), channel), From.NOW, receiver);
                 return;
@@ -149,7 +131,6 @@ record Fanout(String name, String about, By by) implements Workload {
             long copiesBefore = copies.sum();
             long ackedBefore = acks.ackedCount();
             deliveries.openForAnswers();
-            bystander.ifPresent(Bystander::open);
             Measuring.letPass(settings.measure());
             long arrived = copies.sum() - copiesBefore;
             for (TargetClient client : clients) {
@@ -165,10 +146,7 @@ record Fanout(String name, String about, By by) implements Workload {
                     .with(Figure.DELIVERIES_PER_SEC, arrived / usage.seconds());
             figures = Measuring.publishLatency(figures, deliveries.take());
             figures = Measuring.cost(figures, usage, arrived, messages * shape.payloadBytes());
-            figures = bystander.isPresent() ? bystander.get().addTo(figures) : figures;
-            long failed =
-                    acks.failedCount() + bystander.map(Bystander::failedCount).orElse(0L);
-            return figures.with(Figure.FAILED, failed);
+            return figures.with(Figure.FAILED, acks.failedCount());
         }
 
         @Override
@@ -178,7 +156,6 @@ record Fanout(String name, String about, By by) implements Workload {
 
         @Override
         public void close() {
-            bystander.ifPresent(Bystander::close);
             load.drain(DRAIN);
             load.close();
             clients.forEach(TargetClient::close);

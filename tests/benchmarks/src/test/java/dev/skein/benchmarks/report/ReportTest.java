@@ -59,16 +59,6 @@ class ReportTest {
     }
 
     @Test
-    void aVariantIsHeldAgainstItsSystemAndNotTakenForAPeer() {
-        Row plain = row("slow-disk", "skein", FSYNC, SHAPE, rate(100));
-        Row slow = row("slow-disk", "skein-slow", FSYNC, SHAPE, rate(90));
-        assertTrue(Ratio.of(List.of(plain, slow), "skein", FSYNC).isEmpty());
-        List<Ratio> ratios = Ratio.within(List.of(plain, slow));
-        assertEquals(1, ratios.size());
-        assertEquals(0.9, ratios.get(0).values().get(Figure.MSGS_PER_SEC));
-    }
-
-    @Test
     void moreChannelsAreHeldAgainstTheFewestOfTheSameSystem() {
         Row few = row("channels", "skein", FSYNC, Shape.of(100, 12, 1_000), rate(100));
         Row more = row("channels", "skein", FSYNC, Shape.of(100, 12, 10_000), rate(95));
@@ -84,16 +74,6 @@ class ReportTest {
         String table =
                 ResultTable.of(new BenchReport(List.of(few, more, most), ratios, "a machine", CONDITIONS, "a command"));
         assertTrue(table.contains("100,000 channels against 1,000"), table);
-    }
-
-    @Test
-    void moreNodesAreHeldAgainstThreeAtTheSameRate() {
-        Row otherRate = row("nodes", "skein", FSYNC, SHAPE.withRate(200), cpu(9, 9));
-        Row three = row("nodes", "skein", FSYNC, SHAPE.withRate(2_000), cpu(3, 1));
-        Row nine = row("nodes", "skein", FSYNC, SHAPE.withRate(2_000).withNodes(9), cpu(4, 1));
-        List<Row> rows = List.of(otherRate, three, nine);
-        String table = ResultTable.of(new BenchReport(rows, Ratio.within(rows), "a machine", CONDITIONS, "a command"));
-        assertTrue(table.contains("against 3 nodes):  cpu x 1.25"), table);
     }
 
     @Test

@@ -20,7 +20,7 @@ class RunningSkeinSystemTest {
 
     @Test
     void findsTheLeaderOfAShardThatIsElectingOne(@TempDir Path directory) throws IOException {
-        SkeinTarget skein = new SkeinTarget("skein", SkeinJvm.c1(List.of()), false, "");
+        SkeinTarget skein = new SkeinTarget("skein", SkeinJvm.c1(List.of()), false);
         TargetPlan plan = new TargetPlan(Durability.FSYNC_QUORUM, 1, 3, false, directory, Duration.ZERO);
         try (RunningTarget cluster = skein.start(plan, line -> {})) {
             ServerProcess first = cluster.leaderOf("room");
