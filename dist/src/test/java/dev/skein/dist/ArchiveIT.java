@@ -75,7 +75,8 @@ class ArchiveIT {
         assertTrue(classPath.contains("skein-server"), classPath);
         String tools = "junit|jmh|archunit|jqwik|jazzer|kafka|jnats|-tests|benchmarks|local-cluster|skein-cli|tools/";
         assertFalse(Pattern.compile(tools).matcher(classPath).find(), classPath);
-        installation.run(1, "grep -la -e HastyLeader.class -e InMemoryShardStore.class -r '" + installation.home() + "/lib'");
+        installation.run(
+                1, "grep -la -e HastyLeader.class -e InMemoryShardStore.class -r '" + installation.home() + "/lib'");
     }
 
     @Test

@@ -128,7 +128,8 @@ class BenchSystemTest {
 
         assertEquals(
                 0,
-                BenchMain.commandLine().execute("--workload=fanout-sockets", "--tls", "--json=" + json, "--data=" + folder));
+                BenchMain.commandLine()
+                        .execute("--workload=fanout-sockets", "--tls", "--json=" + json, "--data=" + folder));
 
         JsonNode row = new ObjectMapper().readTree(json.toFile()).at("/rows/0");
         assertEquals(0, row.get("runs").asInt());

@@ -2,9 +2,7 @@ package dev.skein.benchmarks.harness;
 
 import dev.skein.client.SkeinClient;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** A started system. Used by one thread; closing it ends every process. */
 public interface RunningTarget extends AutoCloseable {

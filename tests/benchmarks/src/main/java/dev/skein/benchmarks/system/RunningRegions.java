@@ -1,7 +1,6 @@
 package dev.skein.benchmarks.system;
 
 import dev.skein.benchmarks.harness.RunningTarget;
-import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
 import java.io.IOException;
 import java.util.List;

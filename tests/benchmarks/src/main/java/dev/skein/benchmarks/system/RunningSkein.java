@@ -2,7 +2,6 @@ package dev.skein.benchmarks.system;
 
 import dev.skein.benchmarks.harness.ConsumerGroup;
 import dev.skein.benchmarks.harness.RunningTarget.Aim;
-import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.harness.Waiting;
@@ -12,15 +11,12 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.ClusterStatus;
-import dev.skein.client.admin.NamespaceChange;
-import dev.skein.client.admin.Retention;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 

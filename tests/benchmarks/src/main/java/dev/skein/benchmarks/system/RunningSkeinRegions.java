@@ -5,7 +5,6 @@ import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.local.launch.NodeRecord;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

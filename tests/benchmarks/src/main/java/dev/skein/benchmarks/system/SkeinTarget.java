@@ -54,14 +54,8 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders) implemen
             "-Djava.awt.headless=true");
 
     /** Their clients are not the Java client, and have no TLS. */
-    private static final Set<String> PLAINTEXT_ONLY = Set.of(
-            "fanout-sockets",
-            "gateways",
-            "audience",
-            "neighbour",
-            "participants",
-            "reactions",
-            "broadcast");
+    private static final Set<String> PLAINTEXT_ONLY =
+            Set.of("fanout-sockets", "gateways", "audience", "neighbour", "participants", "reactions", "broadcast");
 
     /** Some workloads have all subscribers at one node, on purpose. */
     private static final Map<String, Object> NOBODY_MOVES = Map.of("shedding", Map.of("settled", "24h"));

@@ -42,9 +42,7 @@ public final class Targets {
 
     /** Skein in circumstances that one workload is about. */
     public List<Target> variants() {
-        return List.of(
-                new SkeinRegionsTarget(jvm),
-                new SkeinWanTarget(SKEIN, jvm));
+        return List.of(new SkeinRegionsTarget(jvm), new SkeinWanTarget(SKEIN, jvm));
     }
 
     /** @throws IllegalArgumentException naming the known ones */

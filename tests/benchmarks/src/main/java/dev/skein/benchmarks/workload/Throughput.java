@@ -1,8 +1,6 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.RunningTarget;
-import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.report.Shape;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,8 +17,7 @@ record Throughput(String name, String about, List<Shape> shapes) implements Work
                 shapes.add(Shape.of(payload, shards, 10_000));
             }
         }
-        return new Throughput(
-                "throughput", "as many messages as are acknowledged, over shards and channels", shapes);
+        return new Throughput("throughput", "as many messages as are acknowledged, over shards and channels", shapes);
     }
 
     @Override
