@@ -73,7 +73,7 @@ services:
     volumes: ["secrets:/etc/skein/secrets:ro", "./cli.sh:/etc/skein/cli.sh:ro"]
 
   prometheus:
-    image: prom/prometheus:v2.53.0
+    image: prom/prometheus:v3.15.0
     profiles: [monitoring]
     ports: ["127.0.0.1:9090:9090"]
     volumes:
@@ -81,7 +81,7 @@ services:
       - ../monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro
 
   grafana:
-    image: grafana/grafana:11.1.0
+    image: grafana/grafana:13.2.3
     profiles: [monitoring]
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
