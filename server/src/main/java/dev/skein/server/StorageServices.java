@@ -72,8 +72,7 @@ final class StorageServices implements RoleServices {
                         new RevocationHold(node, shared.control(), feed::hasUnlimitedTokens));
         ClusterClock clock = ClusterClock.of(context.time());
         ProgressService progress = new ProgressService(node, clock, feed::gateways);
-        ControlSpread spread =
-                new ControlSpread(shared.peers(), progress, shared.router(), shared.house()::schedule, clock);
+        ControlSpread spread = new ControlSpread(shared.peers(), progress, shared.router(), clock);
         revoker = new Revoker(node, shared.control(), spread, clock);
         survey = StandardParts.survey(context, shared.messaging().publisherCounts());
         drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());

@@ -1,10 +1,12 @@
 package dev.skein.server.admin;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.node.v1.GetProgressResponse;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.router.RouterNode;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.PeerCalls;
 import java.time.Duration;
 import java.util.List;
@@ -16,19 +18,19 @@ import java.util.stream.Stream;
 
 /**
  * Waits until every node enforces a control state. The state lists the storage nodes. Gateway-only nodes are known from
- * gossip, and from the storage nodes that they follow. Thread-safe; never blocks.
+ * gossip, and from the storage nodes that they follow. Thread-safe.
  */
-public record ControlSpread(
-        PeerCalls peers, ProgressService progress, RouterNode router, PeerCalls.Timers timers, TimeSource time) {
+public record ControlSpread(PeerCalls peers, ProgressService progress, RouterNode router, TimeSource time) {
 
     private static final long PAUSE_MILLIS_MIN = 10;
     private static final long PAUSE_MILLIS_MAX = 250;
 
-    /** Completes with the sorted names of the nodes that have not confirmed the state in time. Never fails. */
-    CompletableFuture<List<String>> await(ControlState state, Duration timeout) {
+    /** Blocks, and returns the sorted names of the nodes that have not confirmed the state in time. */
+    List<String> await(ControlState state, Duration timeout) {
         Wait wait = new Wait(this, state.getVersion(), time.nanoTime() + timeout.toNanos());
         Stream<String> storageNodes = PeerCalls.members(state).stream().map(NodeId::value);
-        return wait.ask(Stream.concat(storageNodes, gateways())).thenApply(done -> List.copyOf(wait.unconfirmed));
+        wait.ask(Stream.concat(storageNodes, gateways()));
+        return List.copyOf(wait.unconfirmed);
     }
 
     /** A gateway that seems dead may only be cut off. By the time that gossip forgets it, it has stopped serving. */
@@ -52,29 +54,29 @@ public record ControlSpread(
             this.deadlineNanos = deadlineNanos;
         }
 
-        CompletableFuture<Void> ask(Stream<String> nodes) {
-            return CompletableFuture.allOf(nodes.filter(asked::add)
-                    .map(node -> poll(node, PAUSE_MILLIS_MIN))
-                    .toArray(CompletableFuture[]::new));
+        void ask(Stream<String> nodes) {
+            nodes.filter(asked::add)
+                    .map(node -> Blocking.run(() -> poll(node)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
 
-        private CompletableFuture<Void> poll(String node, long pauseMillis) {
-            return spread.peers
-                    .atNode(new NodeId(node), spread.progress.call(timeLeft()))
-                    .exceptionally(unreached -> GetProgressResponse.getDefaultInstance())
-                    .thenCompose(response -> response.getControlVersion() >= version
-                            ? ask(response.getGatewaysList().stream())
-                            : retry(node, pauseMillis));
-        }
-
-        private CompletableFuture<Void> retry(String node, long pauseMillis) {
-            if (timeLeft().toMillis() <= pauseMillis) {
-                unconfirmed.add(node);
-                return CompletableFuture.completedFuture(null);
+        private void poll(String node) {
+            for (long pause = PAUSE_MILLIS_MIN; ; pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+                GetProgressResponse response = spread.peers
+                        .atNode(new NodeId(node), spread.progress.call(timeLeft()))
+                        .exceptionally(_ -> GetProgressResponse.getDefaultInstance())
+                        .join();
+                if (response.getControlVersion() >= version) {
+                    ask(response.getGatewaysList().stream());
+                    return;
+                }
+                if (timeLeft().toMillis() <= pause) {
+                    unconfirmed.add(node);
+                    return;
+                }
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(pause));
             }
-            CompletableFuture<Void> pause = new CompletableFuture<>();
-            spread.timers.schedule(pauseMillis, () -> pause.complete(null));
-            return pause.thenCompose(over -> poll(node, Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)));
         }
 
         private Duration timeLeft() {

@@ -12,6 +12,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
@@ -20,6 +21,7 @@ import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,33 +48,36 @@ public final class NamespaceSize {
                 DeleteNamespaceResponse.newBuilder().setNamespace(namespace);
         Deadline deadline = Deadline.after(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         // A node whose admin threads are all busy refuses here, and the client retries.
-        CompletableFuture<?> counted = CompletableFuture.runAsync(() -> {}, blocking);
-        for (ShardPlacement placement : namespace.getPlacementsList()) {
-            ShardId shard = new ShardId(namespace.getSpec().getName(), placement.getShard());
-            counted = counted.thenCompose(earlier -> count(shard, "", deadline, size))
-                    .exceptionally(failure -> size.setShardsNotCounted(size.getShardsNotCounted() + 1));
-        }
-        return counted.thenApply(all -> size.build());
-    }
-
-    /** Fails unless the shard was counted to its end. */
-    private CompletableFuture<DeleteNamespaceResponse.Builder> count(
-            ShardId shard, String after, Deadline deadline, DeleteNamespaceResponse.Builder size) {
-        return page(shard, after, deadline).thenCompose(page -> {
-            for (ChannelSummary channel : page) {
-                long messages = Math.max(0, channel.getLastSerial() - channel.getFirstSerial() + 1);
-                size.setChannels(size.getChannels() + Long.signum(messages)).setMessages(size.getMessages() + messages);
+        blocking.execute(() -> {});
+        return Blocking.supply(() -> {
+            for (ShardPlacement placement : namespace.getPlacementsList()) {
+                try {
+                    count(new ShardId(namespace.getSpec().getName(), placement.getShard()), deadline, size);
+                } catch (CompletionException | TimeoutException incomplete) {
+                    size.setShardsNotCounted(size.getShardsNotCounted() + 1);
+                }
             }
-            return page.size() < AdminService.CHANNELS_OF_A_PAGE
-                    ? CompletableFuture.completedFuture(size)
-                    : count(shard, page.getLast().getChannel(), deadline, size);
+            return size.build();
         });
     }
 
-    private CompletableFuture<List<ChannelSummary>> page(ShardId shard, String after, Deadline deadline) {
+    private void count(ShardId shard, Deadline deadline, DeleteNamespaceResponse.Builder size) throws TimeoutException {
+        String after = "";
+        List<ChannelSummary> page;
+        do {
+            page = page(shard, after, deadline);
+            for (ChannelSummary channel : page) {
+                long messages = Math.max(0, channel.getLastSerial() - channel.getFirstSerial() + 1);
+                size.setChannels(size.getChannels() + Long.signum(messages)).setMessages(size.getMessages() + messages);
+                after = channel.getChannel();
+            }
+        } while (page.size() >= AdminService.CHANNELS_OF_A_PAGE);
+    }
+
+    private List<ChannelSummary> page(ShardId shard, String after, Deadline deadline) throws TimeoutException {
         long millisLeft = deadline.timeRemaining(TimeUnit.MILLISECONDS);
         if (millisLeft <= 0) {
-            return CompletableFuture.failedFuture(new TimeoutException());
+            throw new TimeoutException();
         }
         ListChannelsRequest request = ListChannelsRequest.newBuilder()
                 .setNamespace(shard.namespace())
@@ -86,7 +91,8 @@ public final class NamespaceSize {
                 .oncePerNode();
         return peers.atReplica(shard, call)
                 .thenApply(ListChannelsResponse::getChannelsList)
-                .orTimeout(millisLeft, TimeUnit.MILLISECONDS);
+                .orTimeout(millisLeft, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** A replica that has not learned of the namespace yet says nothing about the others. */

@@ -11,6 +11,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.replication.group.ClusterClock;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.wire.Errors;
 import java.time.Duration;
@@ -52,11 +53,12 @@ public record Revoker(Replication replication, ControlPlane control, ControlSpre
 
     /** Nodes of earlier releases cannot confirm. */
     private CompletableFuture<Void> everywhere(CompletableFuture<Void> stored) {
-        return stored.thenCompose(done -> {
+        return Blocking.run(() -> {
+            stored.join();
             ControlState state = replication.control();
-            return FeatureGate.level(state) < FeatureLevel.SAFE_DEFAULTS
-                    ? stored
-                    : spread.await(state, SPREAD_TIMEOUT).thenAccept(Revoker::requireNone);
+            if (FeatureGate.level(state) >= FeatureLevel.SAFE_DEFAULTS) {
+                requireNone(spread.await(state, SPREAD_TIMEOUT));
+            }
         });
     }
 

@@ -24,6 +24,11 @@ public final class Reply {
         async(caller, () -> CompletableFuture.completedFuture(answer.get()));
     }
 
+    /** Responds with a value whose supplier may wait, as {@link Blocking} describes. */
+    public static <T> void blocking(StreamObserver<T> caller, Supplier<T> answer) {
+        async(caller, () -> Blocking.supply(answer));
+    }
+
     /** Responds when the future completes. */
     public static <T> void async(StreamObserver<T> caller, Supplier<CompletableFuture<T>> answer) {
         try {

@@ -33,6 +33,7 @@ import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.consumer.ShardDefinitions;
 import dev.skein.server.consumer.webhook.WebhookRules;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.Reply;
 import io.grpc.stub.StreamObserver;
@@ -63,28 +64,28 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void createGroup(CreateGroupRequest request, StreamObserver<ConsumerGroup> caller) {
-        Reply.async(caller, () -> {
+        Reply.blocking(caller, () -> {
             GroupSpec spec = accept(request.getSpec());
-            return resolve(request.getStart(), ChannelPattern.parse(spec.getChannels()))
-                    .thenCompose(start -> control.propose(ControlCommand.newBuilder()
-                            .setCreateGroup(CreateGroupRequest.newBuilder()
-                                    .setSpec(spec)
-                                    .setStart(start)
-                                    .setPaused(request.getPaused()))))
-                    .thenApply(committed -> created(spec))
-                    // A shard reports what retention removes only once it has started the group.
-                    .thenCompose(group -> groups.awaitLeaders(group).thenApply(started -> group));
+            var creation = CreateGroupRequest.newBuilder()
+                    .setSpec(spec)
+                    .setStart(resolve(request.getStart(), ChannelPattern.parse(spec.getChannels())))
+                    .setPaused(request.getPaused());
+            control.propose(ControlCommand.newBuilder().setCreateGroup(creation))
+                    .join();
+            ConsumerGroup group = created(spec);
+            // A shard reports what retention removes only once it has started the group.
+            groups.awaitLeaders(group).join();
+            return group;
         });
     }
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
-        Reply.async(
+        Reply.blocking(
                 caller,
-                () -> (request.getWithLag() ? groups.list() : definitions())
-                        .thenApply(all -> ListGroupsResponse.newBuilder()
-                                .addAllGroups(all)
-                                .build()));
+                () -> ListGroupsResponse.newBuilder()
+                        .addAllGroups(request.getWithLag() ? groups.list().join() : definitions())
+                        .build());
     }
 
     @Override
@@ -104,8 +105,9 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
                 "start",
                 "not set",
                 "earliest, latest or a time");
-        return resolve(request.getStart(), ShardDefinitions.channels(group))
-                .thenCompose(start -> change(request.getName(), present -> GroupRules.reset(group, start)));
+        return Blocking.supply(() -> change(
+                request.getName(),
+                _ -> GroupRules.reset(group, resolve(request.getStart(), ShardDefinitions.channels(group)))));
     }
 
     public CompletableFuture<FailingMessagesResponse> retry(FailingMessagesRequest request) {
@@ -118,24 +120,24 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void pauseGroup(PauseGroupRequest request, StreamObserver<ConsumerGroup> caller) {
-        Reply.async(caller, () -> change(request.getName(), group -> GroupRules.pause(group, true)));
+        Reply.blocking(caller, () -> change(request.getName(), group -> GroupRules.pause(group, true)));
     }
 
     @Override
     public void resumeGroup(ResumeGroupRequest request, StreamObserver<ConsumerGroup> caller) {
-        Reply.async(caller, () -> change(request.getName(), group -> GroupRules.pause(group, false)));
+        Reply.blocking(caller, () -> change(request.getName(), group -> GroupRules.pause(group, false)));
     }
 
     @Override
     public void updateWebhook(UpdateWebhookRequest request, StreamObserver<ConsumerGroup> caller) {
         GroupUpdate update =
                 GroupUpdate.newBuilder().setWebhook(request.getWebhook()).build();
-        Reply.async(caller, () -> change(request.getName(), group -> update(group, update)));
+        Reply.blocking(caller, () -> change(request.getName(), group -> update(group, update)));
     }
 
     @Override
     public void updateGroup(UpdateGroupRequest request, StreamObserver<ConsumerGroup> caller) {
-        Reply.async(caller, () -> change(request.getName(), group -> update(group, request.getUpdate())));
+        Reply.blocking(caller, () -> change(request.getName(), group -> update(group, request.getUpdate())));
     }
 
     @Override
@@ -202,11 +204,10 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     }
 
     /** Fixes a start, so that it means the same whenever a shard learns of it. */
-    private CompletableFuture<GroupStart> resolve(GroupStart wanted, ChannelPattern channels) {
+    private GroupStart resolve(GroupStart wanted, ChannelPattern channels) {
         GroupStart.Builder start = GroupStart.newBuilder();
         return switch (wanted.getFromCase()) {
-            case EARLIEST ->
-                CompletableFuture.completedFuture(start.setEarliest(true).build());
+            case EARLIEST -> start.setEarliest(true).build();
             case SINCE_MS -> {
                 long since = wanted.getSinceMs();
                 Checks.check(
@@ -214,9 +215,9 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
                         "start.since_ms",
                         since < 0 ? Long.toUnsignedString(since) : Instant.ofEpochMilli(since),
                         "a time that is not in the future");
-                yield CompletableFuture.completedFuture(start.setSinceMs(since).build());
+                yield start.setSinceMs(since).build();
             }
-            case LATEST, FROM_NOT_SET -> groups.latest(channels);
+            case LATEST, FROM_NOT_SET -> groups.latest(channels).join();
         };
     }
 
@@ -229,20 +230,19 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         return GroupRules.redacted(group).toBuilder().setSpec(spec).build();
     }
 
-    private CompletableFuture<ConsumerGroup> change(
-            String name, Function<ConsumerGroup, ControlCommand.Builder> command) {
-        return control.propose(command.apply(groups.find(name)))
-                .thenApply(committed -> groups.find(name))
-                .thenCompose(
-                        changed -> groups.awaitLeaders(changed).thenApply(followed -> GroupRules.redacted(changed)));
+    private ConsumerGroup change(String name, Function<ConsumerGroup, ControlCommand.Builder> command) {
+        control.propose(command.apply(groups.find(name))).join();
+        ConsumerGroup changed = groups.find(name);
+        groups.awaitLeaders(changed).join();
+        return GroupRules.redacted(changed);
     }
 
-    private CompletableFuture<List<GroupDescription>> definitions() {
-        return CompletableFuture.completedFuture(groups.state().getGroupsList().stream()
+    private List<GroupDescription> definitions() {
+        return groups.state().getGroupsList().stream()
                 .map(group -> GroupDescription.newBuilder()
                         .setGroup(GroupRules.redacted(group))
                         .build())
-                .toList());
+                .toList();
     }
 
     private static ReplicationException exists(GroupSpec spec) {

@@ -28,6 +28,7 @@ import dev.skein.replication.control.RevocationRules;
 import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.Reply;
@@ -48,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One step of erasing a user. The first revokes their tokens and ends their sessions. The next ones search each shard
- * and delete what they find. The last ones wait until the nodes have erased each namespace. Used once.
+ * and delete what they find. The last ones wait until the nodes have erased each namespace. Used once, on
+ * a virtual thread.
  */
 public final class UserErasure {
     private static final List<String> NEVER_REACHED = List.of(
@@ -88,8 +90,8 @@ public final class UserErasure {
 
         /** Runs a step. The caller is null where access is not controlled. Fails with {@link ReplicationException}. */
         public CompletableFuture<EraseUserResponse> step(EraseUserRequest request, @Nullable Caller caller) {
-            return CompletableFuture.completedFuture(request)
-                    .thenCompose(same -> new UserErasure(this, request, caller).run())
+            return Blocking.supply(
+                            () -> new UserErasure(this, request, caller).run().build())
                     .exceptionally(failure -> {
                         throw Reply.asRefusal(failure);
                     });
@@ -147,15 +149,22 @@ public final class UserErasure {
                 "cursor", Printable.excerpt(request.getCursor()), "one that the erasure of this user has returned"));
     }
 
-    private CompletableFuture<EraseUserResponse> run() {
+    private EraseUserResponse.Builder run() {
         if (begins) {
-            return audited("revoke tokens, end sessions", this::lockOut)
-                    .thenApply(done -> progress(SETTLE_MILLIS).build());
+            audited("revoke tokens, end sessions", () -> Blocking.run(this::lockOut));
+            return progress(SETTLE_MILLIS);
         }
         return cursor.getTicket() == 0 ? search() : erase();
     }
 
-    private CompletableFuture<Void> lockOut() {
+    private void lockOut() {
+        TokenRevocation all = TokenRevocation.newBuilder().setSubject(user).build();
+        String problem = RevocationRules.problem(all);
+        if (problem == null) {
+            parts.revoke.apply(all).join();
+        } else {
+            cursor.addNotReached("tokens, which cannot be revoked for this name: " + problem);
+        }
         var disconnect = SteerSessionsRequest.newBuilder()
                 .setUser(user)
                 .setDisconnect(
@@ -163,90 +172,66 @@ public final class UserErasure {
                 .build();
         Set<NodeId> nodes = new TreeSet<>(parts.messaging.shards().members());
         nodes.addAll(parts.messaging.parts().neighbours().gateways().keySet());
-        return revoke().thenCompose(revoked -> parts.messaging
-                        .calls()
-                        .atEach(
-                                nodes,
-                                PeerCall.write(
-                                        DISCONNECT_TIMEOUT,
-                                        node -> node.call(NodeServiceGrpc.getSteerSessionsMethod(), disconnect))))
-                .thenAccept(told -> nodes.stream()
-                        .filter(node -> !told.byNode().containsKey(node.value()))
-                        .forEach(node -> cursor.addNotReached(
-                                "sessions without a token at node " + node + ", which was unreachable")));
+        var call = PeerCall.write(
+                DISCONNECT_TIMEOUT, node -> node.call(NodeServiceGrpc.getSteerSessionsMethod(), disconnect));
+        var told = parts.messaging.calls().atEach(nodes, call).join();
+        for (NodeId node : nodes) {
+            if (!told.byNode().containsKey(node.value())) {
+                cursor.addNotReached("sessions without a token at node " + node + ", which was unreachable");
+            }
+        }
     }
 
-    private CompletableFuture<Void> revoke() {
-        TokenRevocation all = TokenRevocation.newBuilder().setSubject(user).build();
-        String problem = RevocationRules.problem(all);
-        if (problem != null) {
-            cursor.addNotReached("tokens, which cannot be revoked for this name: " + problem);
-            return CompletableFuture.completedFuture(null);
-        }
-        return parts.revoke.apply(all);
-    }
-
-    private CompletableFuture<EraseUserResponse> search() {
-        Namespace namespace = enterNamespace();
-        if (namespace == null) {
-            cursor.clearNamespace().setTicket(ThreadLocalRandom.current().nextLong() | 1);
-            return recordErasure().thenApply(done -> progress(0).build());
-        }
-        return advance(namespace)
-                .thenComposeAsync(
-                        done -> parts.messaging.parts().time().nanoTime() - startNanos < STEP_NANOS
-                                ? search()
-                                : CompletableFuture.completedFuture(progress(0).build()),
-                        parts.messaging.loops().of(0)::execute);
+    private EraseUserResponse.Builder search() {
+        do {
+            Namespace namespace = enterNamespace();
+            if (namespace == null) {
+                cursor.clearNamespace().setTicket(ThreadLocalRandom.current().nextLong() | 1);
+                recordErasure();
+                break;
+            }
+            advance(namespace);
+        } while (parts.messaging.parts().time().nanoTime() - startNanos < STEP_NANOS);
+        return progress(0);
     }
 
     /** Backups copy the record, so that restoring an earlier state does not bring the user back. */
-    private CompletableFuture<Void> recordErasure() {
+    private void recordErasure() {
         ControlCommand.Builder command = ControlCommand.newBuilder();
         command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(user));
-        return parts.control.propose(command);
+        parts.control.propose(command).join();
     }
 
-    private CompletableFuture<?> advance(Namespace namespace) {
+    private void advance(Namespace namespace) {
         if (namespace.getRestoring()) {
             cursor.addNotReached(
                     "namespace " + name(namespace) + ", which is being restored; erase the user again afterwards");
         }
         if (namespace.getRestoring() || cursor.getShard() >= namespace.getSpec().getShards()) {
             leaveNamespace();
-            return CompletableFuture.completedFuture(null);
+            return;
         }
         ShardId shard = new ShardId(name(namespace), cursor.getShard());
         if (!cursor.hasAfter()) {
             // The changes that take the user out of rooms name them, so the search must include those.
-            return (namespace.getSpec().getRooms().getParticipants()
-                            ? messages.leaveSomeRooms(shard)
-                            : CompletableFuture.completedFuture(false))
-                    .thenCompose(more -> more
-                            ? CompletableFuture.completedFuture(null)
-                            : messages.extent(shard)
-                                    .thenAccept(extent -> cursor.setAfter(extent.getThrough())
-                                            .setThrough(extent.getLastShardSerial())));
-        }
-        if (cursor.getAfter().getShardSerial() >= cursor.getThrough()) {
+            if (!namespace.getSpec().getRooms().getParticipants() || !messages.leaveSomeRooms(shard)) {
+                var extent = messages.extent(shard);
+                cursor.setAfter(extent.getThrough()).setThrough(extent.getLastShardSerial());
+            }
+        } else if (cursor.getAfter().getShardSerial() >= cursor.getThrough()) {
             cursor.setShard(shard.number() + 1).clearAfter();
-            return CompletableFuture.completedFuture(null);
+        } else {
+            deleteNext(shard, namespace.getSpec().getChanges());
         }
-        return messages.find(shard, cursor.getAfter())
-                .thenCompose(found -> delete(shard, found, namespace.getSpec().getChanges())
-                        .thenAccept(deleted -> passed(found, deleted)));
     }
 
-    private CompletableFuture<Long> delete(ShardId shard, UserMessages.Found found, boolean changes) {
-        return found.messages().isEmpty()
-                ? CompletableFuture.completedFuture(0L)
-                : audited(
-                        "shard=" + shard + " messages=" + found.messages().size(),
-                        () -> messages.delete(shard, found, changes));
-    }
-
-    private void passed(UserMessages.Found found, long deleted) {
-        cursor.setDeleted(cursor.getDeleted() + deleted).setScanned(cursor.getScanned() + found.scanned());
+    private void deleteNext(ShardId shard, boolean changes) {
+        UserMessages.Found found = messages.find(shard, cursor.getAfter());
+        if (!found.messages().isEmpty()) {
+            String details = "shard=" + shard + " messages=" + found.messages().size();
+            cursor.setDeleted(cursor.getDeleted() + audited(details, () -> messages.delete(shard, found, changes)));
+        }
+        cursor.setScanned(cursor.getScanned() + found.scanned());
         if (found.through().getEpoch() == cursor.getAfter().getEpoch()) {
             cursor.setAfter(found.through());
         } else {
@@ -256,30 +241,24 @@ public final class UserErasure {
     }
 
     /** After the last namespace, each node compacts its store, which holds the rows of former members. */
-    private CompletableFuture<EraseUserResponse> erase() {
+    private EraseUserResponse.Builder erase() {
         Namespace namespace = enterNamespace();
-        return parts.erase
-                .apply(EraseOnNodeRequest.newBuilder()
-                        .setTicket(cursor.getTicket())
-                        .setNamespace(namespace == null ? "" : name(namespace))
-                        .setUser(user)
-                        .build())
-                .thenApply(nodes -> {
-                    if (nodes.getPendingCount() > 0) {
-                        return progress(POLL_MILLIS)
-                                .addAllPending(nodes.getPendingList())
-                                .build();
-                    }
-                    if (namespace != null) {
-                        leaveNamespace();
-                        return progress(0).build();
-                    }
-                    return progress(0)
-                            .clearCursor()
-                            .addAllNotReached(cursor.getNotReachedList())
-                            .addAllNotReached(NEVER_REACHED)
-                            .build();
-                });
+        var request = EraseOnNodeRequest.newBuilder()
+                .setTicket(cursor.getTicket())
+                .setNamespace(namespace == null ? "" : name(namespace))
+                .setUser(user);
+        EraseResponse nodes = parts.erase.apply(request.build()).join();
+        if (nodes.getPendingCount() > 0) {
+            return progress(POLL_MILLIS).addAllPending(nodes.getPendingList());
+        }
+        if (namespace != null) {
+            leaveNamespace();
+            return progress(0);
+        }
+        return progress(0)
+                .clearCursor()
+                .addAllNotReached(cursor.getNotReachedList())
+                .addAllNotReached(NEVER_REACHED);
     }
 
     /** The cursor's namespace, or else the next one, to which the cursor then moves. Null after the last. */
@@ -323,8 +302,10 @@ public final class UserErasure {
                                 : shards(namespaces.stream().filter(this::isPassed)) + cursor.getShard());
     }
 
-    private <T> CompletableFuture<T> audited(String details, Supplier<CompletableFuture<T>> work) {
-        return parts.audit.record(new Audit.Action(actor, address, "user.erase", user, details), work);
+    private <T> T audited(String details, Supplier<CompletableFuture<T>> work) {
+        return parts.audit
+                .record(new Audit.Action(actor, address, "user.erase", user, details), work)
+                .join();
     }
 
     private static int shards(Stream<Namespace> namespaces) {

@@ -3,7 +3,6 @@ package dev.skein.server.admin.users;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
-import dev.skein.proto.admin.v1.DeleteMessagesResponse;
 import dev.skein.proto.admin.v1.SerialRange;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
@@ -16,6 +15,7 @@ import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.node.v1.RankQuery;
 import dev.skein.proto.node.v1.RankedRoom;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.proto.node.v1.ReadRoomsResponse;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.PublishOutcome;
@@ -23,6 +23,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Authors;
@@ -31,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds a user's messages in a shard by reading its log, and deletes them. Thread-safe. */
+/** Finds a user's messages in a shard by reading its log, and deletes them. Thread-safe; blocks. */
 record UserMessages(MessagingServices messaging, String user) {
     /** Deletions in progress for one erasure. Others share the node's and the shard's limits with them. */
     private static final int FOUND_MAX = 32;
@@ -43,76 +44,70 @@ record UserMessages(MessagingServices messaging, String user) {
     record Found(List<PatternEvent> messages, long scanned, PatternPosition through) {}
 
     /** Where the shard begins, and its last shard serial, confirmed with the leader. */
-    CompletableFuture<ScanShardResponse> extent(ShardId shard) {
+    ScanShardResponse extent(ShardId shard) {
         return scan(shard, ScanShardRequest.newBuilder().setSinceMs(0));
     }
 
-    CompletableFuture<Found> find(ShardId shard, PatternPosition after) {
-        return scan(shard, ScanShardRequest.newBuilder().setAfter(after))
-                .thenCompose(page -> messaging.readers().read(() -> filter(page)));
+    Found find(ShardId shard, PatternPosition after) {
+        return filter(scan(shard, ScanShardRequest.newBuilder().setAfter(after)));
     }
 
-    /** Makes some rooms of a shard forget the user. Completes with false once none knows them. */
-    CompletableFuture<Boolean> leaveSomeRooms(ShardId shard) {
+    /** Makes some rooms of a shard forget the user. False once none knows them. */
+    boolean leaveSomeRooms(ShardId shard) {
         ReadRoomsRequest.Builder query = ReadRoomsRequest.newBuilder()
-                .setConfirm(true)
                 .setUser(user)
                 .setRank(RankQuery.newBuilder().setFormer(true).setLimit(FOUND_MAX));
         Change.Builder forget = Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM);
         forget.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_FORGET).setUser(user);
-        return messaging.rooms().source().read(shard, query, Requester.NODE).thenCompose(found -> {
-            CompletableFuture<?>[] all = found.getRankedList().stream()
-                    .map(RankedRoom::getChannel)
-                    .distinct()
-                    .map(channel -> changeRoom(channel, forget))
-                    .toArray(CompletableFuture<?>[]::new);
-            return CompletableFuture.allOf(all).thenApply(done -> all.length > 0);
-        });
+        CompletableFuture<?>[] all = rooms(shard, query).getRankedList().stream()
+                .map(RankedRoom::getChannel)
+                .distinct()
+                .map(channel -> Blocking.run(() -> changeRoom(channel, forget.build())))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(all).join();
+        return all.length > 0;
     }
 
-    /** Completes with how many of them were still there. */
+    /** Deletes them all at once, and completes with how many of them were still there. */
     CompletableFuture<Long> delete(ShardId shard, Found found, boolean changes) {
-        long epoch = found.through().getEpoch();
-        CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
-        for (PatternEvent event : found.messages()) {
-            total = total.thenCombine(
-                    clearOldDescription(shard, event).thenCompose(_ -> delete(event, epoch, changes)), Long::sum);
-        }
-        return total;
+        return found.messages().stream()
+                .map(event -> Blocking.supply(() -> {
+                    clearOldDescription(shard, event);
+                    return delete(event, found.through().getEpoch(), changes);
+                }))
+                .reduce(CompletableFuture.completedFuture(0L), (some, more) -> some.thenCombine(more, Long::sum));
     }
 
     /** A room does not know who wrote a description from below feature level 9, but the user's change still shows it. */
-    private CompletableFuture<Void> clearOldDescription(ShardId shard, PatternEvent event) {
+    private void clearOldDescription(ShardId shard, PatternEvent event) {
         String written = event.getMessage().getBody().getChange().getRoom().getDescription();
         if (written.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
-        ReadRoomsRequest.Builder query =
-                ReadRoomsRequest.newBuilder().setConfirm(true).setDescribe(event.getChannel());
-        Change.Builder clear = Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM);
-        clear.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_UPDATE).setDescription("");
+        var room = rooms(shard, ReadRoomsRequest.newBuilder().setDescribe(event.getChannel()));
+        if (room.getDescribedMs() == 0
+                && room.getDescribed().getRoom().getDescription().equals(written)) {
+            Change.Builder clear = Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM);
+            clear.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_UPDATE).setDescription("");
+            changeRoom(event.getChannel(), clear.build());
+        }
+    }
+
+    private ReadRoomsResponse rooms(ShardId shard, ReadRoomsRequest.Builder query) {
         return messaging
                 .rooms()
                 .source()
-                .read(shard, query, Requester.NODE)
-                .thenCompose(room -> room.getDescribedMs() == 0
-                                && room.getDescribed()
-                                        .getRoom()
-                                        .getDescription()
-                                        .equals(written)
-                        ? changeRoom(event.getChannel(), clear)
-                        : CompletableFuture.completedFuture(null));
+                .read(shard, query.setConfirm(true), Requester.NODE)
+                .join();
     }
 
-    private CompletableFuture<Void> changeRoom(String channel, Change.Builder change) {
-        return publish(channel, change).thenAccept(outcome -> {
-            if (outcome instanceof PublishOutcome.Refused refused) {
-                throw new ReplicationException(refused.error());
-            }
-        });
+    private void changeRoom(String channel, Change change) {
+        if (publish(channel, change) instanceof PublishOutcome.Refused refused) {
+            throw new ReplicationException(refused.error());
+        }
     }
 
-    private CompletableFuture<Long> delete(PatternEvent event, long epoch, boolean changes) {
+    private long delete(PatternEvent event, long epoch, boolean changes) {
         StoredMessage message = event.getMessage();
         Change change = message.getBody().getChange();
         Change.Builder deletion = Change.newBuilder()
@@ -121,18 +116,15 @@ record UserMessages(MessagingServices messaging, String user) {
                 .setModerator(true);
         if (change.getKind() == ChangeKind.CHANGE_KIND_DELETE) {
             // Readers that are behind still need the deletion, so one without a name takes its place.
-            return announce(event, deletion.setTarget(change.getTarget()).setEvenIfGone(true))
-                    .thenCompose(announced -> remove(event, epoch));
-        }
-        // A dead letter goes without an announcement, as it does with its original.
-        if (!changes || message.getBody().hasChange() || LetterFormat.isLetter(message.getProducer())) {
+            var _ = announce(event, deletion.setTarget(change.getTarget()).setEvenIfGone(true));
             return remove(event, epoch);
         }
-        return announce(event, deletion.setTarget(message.getSerial()))
-                .thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(1L) : remove(event, epoch));
+        // A dead letter goes without an announcement, as it does with its original.
+        boolean shown = changes && !message.getBody().hasChange() && !LetterFormat.isLetter(message.getProducer());
+        return shown && announce(event, deletion.setTarget(message.getSerial())) ? 1 : remove(event, epoch);
     }
 
-    private CompletableFuture<ScanShardResponse> scan(ShardId shard, ScanShardRequest.Builder from) {
+    private ScanShardResponse scan(ShardId shard, ScanShardRequest.Builder from) {
         from.setPattern(shard.namespace() + ":*")
                 .setShard(shard.number())
                 .setBytesMax(PAGE_BYTES)
@@ -140,7 +132,8 @@ record UserMessages(MessagingServices messaging, String user) {
         return messaging
                 .fanout()
                 .reads()
-                .scan(shard, from.build(), messaging.loops().of(shard.hashCode()));
+                .scan(shard, from.build(), messaging.loops().of(shard.hashCode()))
+                .join();
     }
 
     private Found filter(ScanShardResponse page) {
@@ -164,11 +157,11 @@ record UserMessages(MessagingServices messaging, String user) {
     }
 
     /** A change also takes the message off the screens that show it. False if it was refused, for whatever reason. */
-    private CompletableFuture<Boolean> announce(PatternEvent event, Change.Builder deletion) {
-        return publish(event.getChannel(), deletion).thenApply(outcome -> outcome instanceof PublishOutcome.Accepted);
+    private boolean announce(PatternEvent event, Change.Builder deletion) {
+        return publish(event.getChannel(), deletion.build()) instanceof PublishOutcome.Accepted;
     }
 
-    private CompletableFuture<PublishOutcome> publish(String channel, Change.Builder change) {
+    private PublishOutcome publish(String channel, Change change) {
         Section.Builder section = Section.newBuilder();
         section.addChannelsBuilder().setChannel(channel).addMessagesBuilder().setChange(change);
         CompletableFuture<PublishOutcome> done = new CompletableFuture<>();
@@ -181,10 +174,10 @@ record UserMessages(MessagingServices messaging, String user) {
                 done.completeExceptionally(impossible);
             }
         });
-        return done;
+        return done.join();
     }
 
-    private CompletableFuture<Long> remove(PatternEvent event, long epoch) {
+    private long remove(PatternEvent event, long epoch) {
         long serial = event.getMessage().getSerial();
         return messaging
                 .deleter()
@@ -193,7 +186,8 @@ record UserMessages(MessagingServices messaging, String user) {
                         .setEpoch(epoch)
                         .setSerials(SerialRange.newBuilder().setFirst(serial).setLast(serial))
                         .build())
-                .thenApply(DeleteMessagesResponse::getMessages);
+                .join()
+                .getMessages();
     }
 
     private static List<PatternEvent> events(ScanShardResponse page) {

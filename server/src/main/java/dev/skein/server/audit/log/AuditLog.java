@@ -28,8 +28,8 @@ import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -105,7 +105,7 @@ public final class AuditLog implements Audit, AutoCloseable {
         return new AuditGrpc.AuditImplBase() {
             @Override
             public void readAudit(ReadAuditRequest request, StreamObserver<ReadAuditResponse> caller) {
-                Reply.async(caller, () -> read(request));
+                Reply.blocking(caller, () -> read(request));
             }
         };
     }
@@ -166,27 +166,27 @@ public final class AuditLog implements Audit, AutoCloseable {
         }
     }
 
-    /** Maps a failure of the local copy to an error of the catalogue. */
-    static <T> CompletableFuture<T> unavailable(Throwable failure) {
-        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-        return CompletableFuture.failedFuture(
-                cause instanceof ReplicationException known
-                        ? known
-                        : new ReplicationException(
-                                Errors.of(Reason.REASON_OVERLOADED, "this node cannot use its audit log: " + cause)));
+    /** Waits for the local copy, and maps its failure to an error of the catalogue. */
+    static <T> T await(CompletableFuture<T> work) {
+        try {
+            return work.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof ReplicationException known
+                    ? known
+                    : new ReplicationException(
+                            Reason.REASON_OVERLOADED, "this node cannot use its audit log: " + failed.getCause());
+        }
     }
 
-    private CompletableFuture<ReadAuditResponse> read(ReadAuditRequest request) {
+    private ReadAuditResponse read(ReadAuditRequest request) {
         AuditSearch search = new AuditSearch(request);
         if (!local.isEnabled()) {
             FeatureGate.requireServing(replication.control());
         }
-        CompletableFuture<List<String>> pulled =
-                request.getPageToken().isEmpty() ? copies.pullFromAll() : CompletableFuture.completedFuture(List.of());
-        return pulled.thenCompose(unreachable -> local.call(store -> store.read(search).toBuilder()
-                        .addAllUnreachableNodes(unreachable)
-                        .build()))
-                .exceptionallyCompose(AuditLog::unavailable);
+        List<String> unreachable = request.getPageToken().isEmpty() ? copies.pullFromAll() : List.of();
+        return await(local.call(store -> store.read(search))).toBuilder()
+                .addAllUnreachableNodes(unreachable)
+                .build();
     }
 
     private CompletableFuture<Void> end(AuditRecord.Builder record, String result) {

@@ -5,6 +5,7 @@ import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.admin.v1.AuditEntry;
 import dev.skein.proto.admin.v1.SyncAuditRequest;
 import dev.skein.proto.admin.v1.SyncAuditResponse;
+import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 
 /**
  * Keeps the nodes' copies of the audit log equal. A new entry is pushed to every node. Each node also pulls what it
- * lacks from the others in turn, which covers downtime, new nodes and corruption. Thread-safe; never blocks.
+ * lacks from the others in turn, which covers downtime, new nodes and corruption. Thread-safe.
  */
 final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
 
@@ -75,40 +76,40 @@ final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
         }
     }
 
-    /** Pulls from all nodes. Completes with those from which not everything arrived in time. */
-    CompletableFuture<List<String>> pullFromAll() {
+    /** Pulls from all nodes. Blocks, and returns those from which not everything arrived in time. */
+    List<String> pullFromAll() {
         List<CompletableFuture<Optional<String>>> pulls = others.get().stream()
                 .map(node -> pull(node)
                         .orTimeout(RPC_MILLIS, TimeUnit.MILLISECONDS)
                         .handle((done, failure) -> Optional.of(node.value()).filter(name -> failure != null)))
                 .toList();
-        return CompletableFuture.allOf(pulls.toArray(CompletableFuture[]::new))
-                .thenApply(all -> pulls.stream()
-                        .flatMap(pull -> pull.join().stream())
-                        .sorted()
-                        .toList());
+        return pulls.stream().flatMap(pull -> pull.join().stream()).sorted().toList();
     }
 
     @Override
     public void syncAudit(SyncAuditRequest request, StreamObserver<SyncAuditResponse> caller) {
-        Reply.async(caller, () -> {
-            CompletableFuture<Void> stored = request.getEntriesCount() == 0
-                    ? CompletableFuture.completedFuture(null)
-                    : local.add(request.getEntriesList());
-            return stored.thenCompose(done -> request.hasHoldings()
-                            ? local.call(store -> store.missingFrom(request.getHoldings()))
-                            : CompletableFuture.completedFuture(SyncAuditResponse.getDefaultInstance()))
-                    .exceptionallyCompose(AuditLog::unavailable);
+        Reply.blocking(caller, () -> {
+            if (request.getEntriesCount() > 0) {
+                AuditLog.await(local.add(request.getEntriesList()));
+            }
+            return request.hasHoldings()
+                    ? AuditLog.await(local.call(store -> store.missingFrom(request.getHoldings())))
+                    : SyncAuditResponse.getDefaultInstance();
         });
     }
 
     private CompletableFuture<Void> pull(NodeId node) {
-        return local.call(AuditStore::holdings)
-                .thenCompose(held -> call(
-                        node, SyncAuditRequest.newBuilder().setHoldings(held).build()))
-                .thenCompose(response -> local.add(response.getEntriesList())
-                        .thenCompose(
-                                done -> response.getMore() ? pull(node) : CompletableFuture.completedFuture(null)));
+        return Blocking.run(() -> {
+            SyncAuditResponse response;
+            do {
+                var held = local.call(AuditStore::holdings).join();
+                response = call(
+                                node,
+                                SyncAuditRequest.newBuilder().setHoldings(held).build())
+                        .join();
+                local.add(response.getEntriesList()).join();
+            } while (response.getMore());
+        });
     }
 
     private CompletableFuture<SyncAuditResponse> call(NodeId node, SyncAuditRequest request) {
