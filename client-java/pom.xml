@@ -105,6 +105,10 @@
                   </includes>
                 </filter>
                 <filter>
+                  <artifact>commons-io:commons-io</artifact>
+                  <includes><include>org/**</include></includes>
+                </filter>
+                <filter>
                   <artifact>dev.skein:skein-core</artifact>
                   <includes><include>dev/**</include></includes>
                 </filter>
@@ -137,6 +141,10 @@
                 <relocation>
                   <pattern>io.perfmark.</pattern>
                   <shadedPattern>${shaded.prefix}.io.perfmark.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.commons.io.</pattern>
+                  <shadedPattern>${shaded.prefix}.org.apache.commons.io.</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>org.bouncycastle.</pattern>

@@ -1,5 +1,11 @@
 package dev.skein.core.text;
 
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
+
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
@@ -12,6 +18,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads small files as editors save them. Every failure has a message of the form {@code file: cause}. */
 public final class TextFiles {
@@ -41,7 +48,7 @@ public final class TextFiles {
         return bytes;
     }
 
-    /** Reads UTF-8, UTF-16 or UTF-32 text, without its byte order mark. Line ends are unchanged. */
+    /** Reads UTF-8, or the encoding that a byte order mark names. The mark is dropped, and line ends are unchanged. */
     public static String read(Path file, int bytesMax) throws IOException {
         try (InputStream in = open(file)) {
             return decode(readBytes(in, file.toString(), bytesMax), file.toString());
@@ -59,27 +66,20 @@ public final class TextFiles {
             long line = 1 + text.chars().filter(character -> character == '\n').count();
             throw new IOException(name + ":" + line + ": not valid " + charset + " (expected: a file saved as UTF-8)");
         }
+        if (text.chars().anyMatch(character -> character == 0)) {
+            throw new IOException(
+                    name + ": zero bytes, as in UTF-16 without a byte order mark (expected: a file saved as UTF-8)");
+        }
         return text.hasRemaining() && text.get(0) == '\ufeff' ? text.position(1).toString() : text.toString();
     }
 
-    /**
-     * The encoding of a text, given at least its first four bytes. Without a byte order mark, the zero bytes of a first
-     * ASCII character tell, as in YAML 1.2, section 5.2.
-     */
-    public static Charset charsetOf(byte[] start) {
-        int first = byteAt(start, 0);
-        int second = byteAt(start, 1);
-        if (first == 0 && second == 0) {
-            return Charset.forName("UTF-32BE");
+    /** The encoding that a byte order mark names, or else UTF-8. */
+    public static Charset charsetOf(byte[] start) throws IOException {
+        var marked = BOMInputStream.builder()
+                .setByteArray(start)
+                .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE);
+        try (BOMInputStream in = marked.get()) {
+            return in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8;
         }
-        if ((first == 0xff && second == 0xfe) || second == 0) {
-            boolean wide = byteAt(start, 2) == 0 && byteAt(start, 3) == 0;
-            return wide ? Charset.forName("UTF-32LE") : StandardCharsets.UTF_16LE;
-        }
-        return (first == 0xfe && second == 0xff) || first == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
-    }
-
-    private static int byteAt(byte[] bytes, int index) {
-        return index < bytes.length ? bytes[index] & 0xff : -1;
     }
 }

@@ -145,7 +145,7 @@ public final class PemFile {
     }
 
     /** Puts each boundary on a line of its own. Values that passed through JSON or a variable lose their line ends. */
-    private String normalized() {
+    private String normalized() throws IOException {
         String text = new String(bytes, TextFiles.charsetOf(bytes));
         String unescaped = ESCAPED_LINE_END.matcher(text).replaceAll("\n");
         return BOUNDARY.matcher(unescaped)

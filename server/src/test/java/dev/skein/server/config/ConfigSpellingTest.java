@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,12 +149,23 @@ class ConfigSpellingTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void encodingAndLineEndsDoNotMatter(Charset charset, @TempDir Path directory) throws IOException {
-        for (String mark : new String[] {"", "\ufeff"}) {
-            String text = mark + ConfigText.GOOD.replace("\n", " \r\n\r\n");
-            Path file = Files.writeString(directory.resolve("node.yaml"), text, charset);
+        String text = "\ufeff" + ConfigText.GOOD.replace("\n", " \r\n\r\n");
+        Path file = Files.writeString(directory.resolve("node.yaml"), text, charset);
 
-            assertEquals(parse(ConfigText.GOOD), SkeinConfig.read(file));
-        }
+        assertEquals(parse(ConfigText.GOOD), SkeinConfig.read(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void aWideEncodingWithoutItsMarkIsNamed(Charset charset, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("node.yaml"), ConfigText.GOOD, charset);
+
+        ConfigException refused = assertThrows(ConfigException.class, () -> SkeinConfig.read(file));
+
+        assertEquals(
+                List.of(file
+                        + ": zero bytes, as in UTF-16 without a byte order mark (expected: a file saved as UTF-8)"),
+                refused.problems());
     }
 
     @Test
