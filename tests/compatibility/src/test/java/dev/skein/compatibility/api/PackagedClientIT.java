@@ -1,5 +1,7 @@
 package dev.skein.compatibility.api;
 
+import java.util.stream.Collectors;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,13 +78,25 @@ class PackagedClientIT {
     }
 
     @Test
+    void worksAsAModule() throws Exception {
+        String modules = applications.libraries("other-versions").stream()
+                .filter(jar -> jar.getFileName().toString().matches("(skein-client|slf4j-api).*"))
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+
+        String output = run(applications.classPath("other-versions"), "-p", modules, "--add-modules=skein.client");
+
+        assertTrue(output.contains(CONVERSATION), output);
+    }
+
+    @Test
     void bringsNothingThatCouldCollide() throws IOException {
         assertEquals(
                 List.of(),
                 entries(ExampleApplications.packaged("")).stream()
                         .filter(
                                 name -> !name.matches(
-                                        "dev/skein/client/.*|META-INF/(MANIFEST.MF|maven/.*|skein-client-.*|services/dev.skein.client.*)"))
+                                        "module-info.class|dev/skein/client/.*|META-INF/(MANIFEST.MF|maven/.*|skein-client-.*|services/dev.skein.client.*)"))
                         .toList());
         assertEquals(
                 List.of(),
@@ -101,19 +115,13 @@ class PackagedClientIT {
         assertFalse(javadoc.stream().anyMatch(name -> name.contains("/internal/")));
     }
 
-    private static String run(String classPath) throws IOException, InterruptedException {
+    private static String run(String classPath, String... options) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String endpoint = "-Dendpoint=" + cluster.servers().get(0).clientAddress();
-        return ExampleApplications.run(
-                cluster.directory(),
-                List.of(
-                        java,
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        endpoint,
-                        "-cp",
-                        classPath,
-                        "example.Application"));
+        List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", endpoint));
+        Collections.addAll(command, options);
+        Collections.addAll(command, "-cp", classPath, "example.Application");
+        return ExampleApplications.run(cluster.directory(), command);
     }
 
     /** The first file of each name wins, and {@code META-INF} is dropped: the worst that a fat jar can do. */
