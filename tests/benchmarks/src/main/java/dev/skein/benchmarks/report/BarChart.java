@@ -27,7 +27,6 @@ public final class BarChart {
             Figure.GAP_P99_MS,
             Figure.IDLE_CPU,
             Figure.DELIVERIES_PER_SEC,
-            Figure.RECOVERY_SECONDS,
             Figure.ACK_BEYOND_P99_MS,
             Figure.MSGS_PER_SEC);
 

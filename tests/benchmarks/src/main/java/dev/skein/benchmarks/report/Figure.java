@@ -43,8 +43,6 @@ public enum Figure {
     CLIENT_CPU("clientCpuSecPerMillion", "cli cpu-s/M", 2, false),
     /** Messages that were acknowledged and couldn't be read back. */
     MISSING("ackedButMissing", "missing", 0, false),
-    /** From the end of an overload until latency was normal again. */
-    RECOVERY_SECONDS("recoverySeconds", "recovery s", 1, false),
     /** Publish to acknowledgement, less the round trip to the nearest region. */
     ACK_BEYOND_P50_MS("ackBeyondRttP50Ms", "ack-rtt p50", 2, false),
     ACK_BEYOND_P99_MS("ackBeyondRttP99Ms", "ack-rtt p99", 2, false),
