@@ -57,7 +57,7 @@
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <!-- Shaded: brings nothing with it as long as Tink isn't asked for; Ed25519 is the JDK's. -->
     <nimbus-jose.version>10.11.2</nimbus-jose.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -215,7 +215,7 @@
       </dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>

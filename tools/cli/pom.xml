@@ -18,7 +18,7 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <!-- skein token uses the server's own configuration parser and token verifier. -->
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

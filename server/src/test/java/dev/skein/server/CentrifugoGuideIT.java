@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.testing.FreePorts;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.config.SkeinConfig;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The configuration in docs/centrifugo.md behaves like the Centrifugo that it replaces. */
 @Timeout(120)
@@ -76,8 +76,8 @@ class CentrifugoGuideIT {
             visitor.ask("subscribe", channel);
             visitor.ask("unsubscribe", channel);
 
-            watcher.push(push -> push.at("/join/info/user").asText().equals("eve"));
-            assertEquals("eve", watcher.push("leave").at("/leave/info/user").asText());
+            watcher.push(push -> push.at("/join/info/user").asString().equals("eve"));
+            assertEquals("eve", watcher.push("leave").at("/leave/info/user").asString());
         }
     }
 
@@ -93,7 +93,7 @@ class CentrifugoGuideIT {
     private static JsonNode publishAndRecover(EdgeClient user, String channel) {
         String epoch = api("publish", "{'channel':'" + channel + "','data':1}")
                 .at("/result/epoch")
-                .asText();
+                .asString();
         JsonNode reply = user.ask(
                 "subscribe", "{\"channel\":\"%s\",\"recover\":true,\"epoch\":\"%s\"}".formatted(channel, epoch));
         assertTrue(reply.has("subscribe"), reply::toString);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.StatusRequest;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A backend written for Centrifugo, guests, and the users of an identity provider on one cluster. */
 @Timeout(120)
@@ -79,7 +79,7 @@ class CentrifugoMigrationIT {
             assertTrue(user.ask("publish", "{\"channel\":\"room.public\",\"data\":1}")
                     .has("publish"));
 
-            assertEquals("42", guest.publication().at("/info/user").asText());
+            assertEquals("42", guest.publication().at("/info/user").asString());
             assertEquals(103, code(subscribe(guest, "room.members", "")));
             assertEquals(103, code(guest.ask("publish", "{\"channel\":\"room.public\",\"data\":1}")));
             assertEquals(103, code(guest.ask("history", "{\"channel\":\"$private\",\"limit\":1}")));
@@ -126,7 +126,7 @@ class CentrifugoMigrationIT {
 
             assertEquals(
                     "$chat:club",
-                    user.push(push -> push.has("pub")).path("channel").asText());
+                    user.push(push -> push.has("pub")).path("channel").asString());
             assertTrue(user.ask("publish", request).has("publish"));
             assertEquals(
                     2, user.ask("history", request).at("/history/publications").size());

@@ -5,10 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -31,6 +27,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Changes at the gateway, the gRPC port and the HTTP API, and erasing a user. */
 @Timeout(120)
@@ -66,7 +66,7 @@ class ChangesIT {
         EdgeClient ann = connect("ann");
         ann.ask("subscribe", json("{'channel':'chat:ports'}"));
         grpc("ann", "chat:ports", "payload: '1'", "OK");
-        assertEquals("ann", ann.publication().at("/info/user").asText());
+        assertEquals("ann", ann.publication().at("/info/user").asString());
         grpc("bob", "chat:ports", "change {kind: CHANGE_KIND_REACT target: 1 reaction: 'up'}", "OK");
         assertEquals(
                 json("{'skein-edge-change':'react','skein-edge-target':'1','skein-edge-reaction':'up'}"),
@@ -119,7 +119,7 @@ class ChangesIT {
                 List.of("checked edit", "checked append"),
                 call(ann, "folded_history", "{'channel':'hooked:a'}")
                         .at("/rpc/data")
-                        .findValuesAsText("data"));
+                        .findValuesAsString("data"));
     }
 
     @Test
@@ -133,7 +133,7 @@ class ChangesIT {
                 call(connect("cy"), "unread", "{'channels':[" + rooms + "]}").at("/rpc/data/counts");
 
         assertEquals(1_000, counts.size());
-        assertEquals(List.of("2", "1"), counts.findValuesAsText("unread"));
+        assertEquals(List.of("2", "1"), counts.findValuesAsString("unread"));
         assertEquals(1, counts.at("/7/read").asInt());
         http("unread", "{'user':'cy','channels':[" + rooms + ",'chat:a']}", "channels: 1001");
     }
@@ -181,7 +181,7 @@ class ChangesIT {
         AtomicReference<JsonNode> step = new AtomicReference<>(MissingNode.getInstance());
         eventually(() -> {
             String request =
-                    "{'user':'eve','cursor':'" + step.get().path("cursor").asText() + "'}";
+                    "{'user':'eve','cursor':'" + step.get().path("cursor").asString() + "'}";
             step.set(new ObjectMapper()
                     .readTree(http("erase_user", request, "\r\n\r\n\\{.*}}"))
                     .required("result"));

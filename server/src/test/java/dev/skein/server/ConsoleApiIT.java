@@ -4,7 +4,6 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -52,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The requests of the console's channel and group pages, at four storage nodes and a gateway-only node. */
 @Timeout(120)
@@ -111,10 +111,10 @@ class ConsoleApiIT {
         for (SkeinServer node : List.of(us, withoutReplicas, gateway)) {
             eventually(() -> {
                 JsonNode first = ok(node, "channels", "{'namespace':'chat','search':'room.*'}");
-                assertEquals(ROOMS.subList(0, 50), first.findValuesAsText("channel"));
+                assertEquals(ROOMS.subList(0, 50), first.findValuesAsString("channel"));
                 JsonNode second = ok(
                         node, "channels", "{'namespace':'chat','search':'room.*','after':" + first.get("next") + "}");
-                assertEquals(ROOMS.subList(50, 60), second.findValuesAsText("channel"));
+                assertEquals(ROOMS.subList(50, 60), second.findValuesAsString("channel"));
                 assertTrue(second.get("next").isNull());
                 assertEquals(List.of("chat:room.137"), channels(node, "{'namespace':'chat','search':'OM.137'}"));
             });
@@ -143,11 +143,11 @@ class ConsoleApiIT {
 
         JsonNode rows = ok(us, "messages", "{'channel':'chat:payloads'}").get("rows");
 
-        assertEquals("00ff3c", rows.at("/0/payload/hex").asText());
-        assertEquals(euros.substring(0, 682), rows.at("/1/payload/text").asText());
+        assertEquals("00ff3c", rows.at("/0/payload/hex").asString());
+        assertEquals(euros.substring(0, 682), rows.at("/1/payload/text").asString());
         assertTrue(rows.at("/1/payload/truncated").asBoolean());
         JsonNode whole = ok(us, "message", "{'channel':'chat:payloads','serial':1}");
-        assertEquals(euros, whole.at("/payload/text").asText());
+        assertEquals(euros, whole.at("/payload/text").asString());
     }
 
     @Test
@@ -162,7 +162,7 @@ class ConsoleApiIT {
                 "deleted",
                 ok(eu, "messages", "{'channel':'chat:edited'}")
                         .at("/rows/1/gap")
-                        .asText());
+                        .asString());
         assertEquals(
                 404,
                 post(eu, ROOT, "message", "{'channel':'chat:edited','serial':3}")
@@ -323,7 +323,7 @@ class ConsoleApiIT {
                     assertEquals(
                             next, row.path(row.has("gap") ? "first" : "serial").asLong());
                     next = row.get("serial").asLong() + 1;
-                    skipped |= row.path("gap").asText().equals("skipped");
+                    skipped |= row.path("gap").asString().equals("skipped");
                 }
             }
             assertTrue(skipped);
@@ -341,7 +341,7 @@ class ConsoleApiIT {
 
             JsonNode last = events.reduce((earlier, later) -> later).orElseThrow();
 
-            assertTrue(last.path("error").asText().contains("revoked"), last::toString);
+            assertTrue(last.path("error").asString().contains("revoked"), last::toString);
         }
     }
 
@@ -378,8 +378,8 @@ class ConsoleApiIT {
         JsonNode second = ok(gateway, "participants", "{'channel':'teams:large','after':" + first.get("next") + "}");
 
         assertEquals(50, first.get("participants").size());
-        assertEquals(List.of("u150"), second.findValuesAsText("user"));
-        assertEquals("owner", second.at("/participants/0/role").asText());
+        assertEquals(List.of("u150"), second.findValuesAsString("user"));
+        assertEquals("owner", second.at("/participants/0/role").asString());
         assertTrue(second.at("/participants/0/mutedUntilMs").asLong() > 0);
         assertTrue(second.get("next").isNull());
         assertEquals(
@@ -390,7 +390,7 @@ class ConsoleApiIT {
         assertEquals(
                 List.of("u152"),
                 ok(us, "participants", "{'channel':'teams:large','banned':true}")
-                        .findValuesAsText("user"));
+                        .findValuesAsString("user"));
     }
 
     @Test
@@ -405,7 +405,7 @@ class ConsoleApiIT {
         JsonNode newest = ok(us, "messages", "{'channel':'teams:retry'}").at("/rows/0/change/room");
         assertEquals(
                 "unban eve",
-                newest.get("action").asText() + " " + newest.get("user").asText());
+                newest.get("action").asString() + " " + newest.get("user").asString());
         String done = " SUCCEEDED channel=teams:retry user=eve via=console";
         eventually(() -> assertEquals(
                 List.of("room.ban" + done, "room.ban" + done, "room.unban" + done), audited("teams:retry")));
@@ -436,8 +436,8 @@ class ConsoleApiIT {
 
         JsonNode rows = ok(gateway, "folded", "{'channel':'teams:folded'}").get("rows");
 
-        assertEquals(List.of("6", "2"), rows.findValuesAsText("serial"));
-        assertEquals("final text", rows.at("/1/payload/text").asText());
+        assertEquals(List.of("6", "2"), rows.findValuesAsString("serial"));
+        assertEquals("final text", rows.at("/1/payload/text").asString());
         assertEquals(
                 "[{\"reaction\":\"ok\",\"count\":1}]", rows.at("/1/reactions").toString());
         assertEquals(
@@ -496,7 +496,7 @@ class ConsoleApiIT {
     }
 
     private static List<String> channels(SkeinServer node, String request) {
-        return ok(node, "channels", request).findValuesAsText("channel");
+        return ok(node, "channels", request).findValuesAsString("channel");
     }
 
     private static JsonNode ok(SkeinServer node, String name, String request) {

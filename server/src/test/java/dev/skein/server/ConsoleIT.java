@@ -4,7 +4,6 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.AuditRecord;
 import dev.skein.proto.admin.v1.ReadAuditRequest;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What the console tells, and to whom, at nodes that control access. */
 @Timeout(120)
@@ -62,18 +62,18 @@ class ConsoleIT {
                     && state.at("/namespaces/0/shardsLed").asInt() == 2;
         });
         JsonNode state = state();
-        assertEquals("us-a", state.path("node").asText());
+        assertEquals("us-a", state.path("node").asString());
         assertEquals(
                 List.of("ap", "eu", "us"),
-                state.path("regions").findValuesAsText("name").stream()
+                state.path("regions").findValuesAsString("name").stream()
                         .filter(name -> !name.contains("-"))
                         .toList());
         for (JsonNode region : state.path("regions")) {
-            assertEquals("healthy", region.path("health").asText(), state::toString);
-            assertTrue(region.at("/nodes/0/edge").asText().startsWith("127.0.0.1:"), region::toString);
+            assertEquals("healthy", region.path("health").asString(), state::toString);
+            assertTrue(region.at("/nodes/0/edge").asString().startsWith("127.0.0.1:"), region::toString);
         }
-        assertEquals("region", state.at("/namespaces/0/survivalGoal").asText());
-        assertEquals("always", state.at("/namespaces/0/fsync").asText());
+        assertEquals("region", state.at("/namespaces/0/survivalGoal").asString());
+        assertEquals("always", state.at("/namespaces/0/fsync").asString());
         assertEquals(3, state.at("/namespaces/0/losses").size());
         eventually(
                 "figures of a few looks",
@@ -85,11 +85,11 @@ class ConsoleIT {
         eventually(() -> {
             JsonNode state = state();
             JsonNode remote = state.at("/regions/0/nodes/0");
-            assertEquals("ap-a", remote.path("name").asText());
+            assertEquals("ap-a", remote.path("name").asString());
             assertTrue(remote.path("diskTotalBytes").asLong() > 0, remote::toString);
-            assertTrue(!remote.path("version").asText().isEmpty(), remote::toString);
+            assertTrue(!remote.path("version").asString().isEmpty(), remote::toString);
             assertTrue(state.at("/lines/clusterPublishedPerSecond").size() > 0);
-            assertEquals("balanced", state.at("/balancer/state").asText());
+            assertEquals("balanced", state.at("/balancer/state").asString());
         });
     }
 
@@ -145,7 +145,7 @@ class ConsoleIT {
     }
 
     private static String health(int region) {
-        return state().at("/regions/" + region + "/health").asText();
+        return state().at("/regions/" + region + "/health").asString();
     }
 
     private static HttpResponse<String> drain(String query, String... headers) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Who gets in at the edge of nodes that control access, and what it may do there. */
 @Timeout(180)
@@ -61,7 +61,7 @@ class EdgeAccessIT {
                     .has("subscribe"));
             assertTrue(client.ask("publish", "{\"channel\":\"default:" + kid + "\",\"data\":1}")
                     .has("publish"));
-            assertEquals("ann", client.publication().at("/info/user").asText());
+            assertEquals("ann", client.publication().at("/info/user").asString());
             assertTrue(client.ask("history", "{\"channel\":\"default:" + kid + "\",\"limit\":1}")
                     .has("history"));
         }
@@ -142,7 +142,7 @@ class EdgeAccessIT {
             client.ask("refresh", token("es", narrow));
 
             JsonNode ended = client.push("unsubscribe");
-            assertEquals("default:lost", ended.path("channel").asText());
+            assertEquals("default:lost", ended.path("channel").asString());
             assertEquals(2000, ended.at("/unsubscribe/code").asInt());
             publish(client, "default:kept", 1);
             assertEquals(1, client.publication().path("data").asInt());
@@ -192,7 +192,7 @@ class EdgeAccessIT {
             client.ask("publish", "{\"channel\":\"" + channel + "\",\"data\":1}");
             JsonNode info = client.publication().path("info");
             assertEquals(7, info.at("/chan_info/seat").asInt(), info.toString());
-            assertEquals("Ann", info.at("/conn_info/name").asText());
+            assertEquals("Ann", info.at("/conn_info/name").asString());
             publisher.ask("publish", "{\"channel\":\"" + channel + "\",\"data\":2}");
             assertFalse(client.publication().path("info").has("chan_info"));
         }
@@ -285,7 +285,7 @@ class EdgeAccessIT {
                 assertEquals(1, subs.at("/default:inbox/data/hello").asInt());
                 assertEquals(105, code(client.next()), "it has it already");
                 publish(publisher, "default:inbox", 1);
-                epoch = client.publication().path("epoch").asText();
+                epoch = client.publication().path("epoch").asString();
             }
             publish(publisher, "default:inbox", 2);
             publish(publisher, "default:inbox", 3);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.ChannelName;
@@ -62,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What applications' servers ask the edge of three real nodes for; the sessions are at other nodes than the requests. */
 @Timeout(180)
@@ -109,9 +109,9 @@ class EdgeApiIT {
 
             JsonNode got = client.publication();
             assertEquals("{\"a\":1}", got.path("data").toString());
-            assertEquals("x", got.at("/tags/t").asText());
+            assertEquals("x", got.at("/tags/t").asString());
             assertEquals(got.path("offset").asLong(), result.path("offset").asLong());
-            assertFalse(result.path("epoch").asText().isEmpty(), result::toString);
+            assertFalse(result.path("epoch").asString().isEmpty(), result::toString);
         }
     }
 
@@ -142,7 +142,7 @@ class EdgeApiIT {
 
         result(2, "publish", "{\"channel\":\"removed\",\"data\":2}");
         JsonNode history = result(0, "history", "{\"channel\":\"removed\",\"limit\":10}");
-        assertEquals(List.of("2"), history.path("publications").findValuesAsText("offset"));
+        assertEquals(List.of("2"), history.path("publications").findValuesAsString("offset"));
     }
 
     @ParameterizedTest
@@ -253,7 +253,7 @@ class EdgeApiIT {
     @Test
     void aClientRecoversAcrossDeletedMessages() {
         String message = "{\"channel\":\"moderated\",\"data\":1}";
-        String epoch = result(0, "publish", message).path("epoch").asText();
+        String epoch = result(0, "publish", message).path("epoch").asString();
         result(0, "publish", message);
         result(0, "history_remove", "{\"channel\":\"moderated\"}");
         result(0, "publish", message);
@@ -287,7 +287,7 @@ class EdgeApiIT {
     void bytesThatAreNoJsonGoInBase64() {
         result(0, "publish", "{\"channel\":\"raw\",\"b64data\":\"/wA=\"}");
         JsonNode history = result(1, "history", "{\"channel\":\"raw\",\"limit\":1}");
-        assertEquals("/wA=", history.at("/publications/0/b64data").asText(), history::toString);
+        assertEquals("/wA=", history.at("/publications/0/b64data").asString(), history::toString);
     }
 
     @Test
@@ -320,7 +320,7 @@ class EdgeApiIT {
                             == 2);
             JsonNode members =
                     result(0, "presence", "{\"channel\":\"chat:room\"}").path("presence");
-            assertEquals(Set.of("ann", "bob"), Set.copyOf(members.findValuesAsText("user")));
+            assertEquals(Set.of("ann", "bob"), Set.copyOf(members.findValuesAsString("user")));
         }
         assertEquals(108, code(call(0, "presence", "{\"channel\":\"default:x\"}")));
     }
@@ -331,11 +331,11 @@ class EdgeApiIT {
                 EdgeClient bob = client(1, "bob-sub")) {
             result(0, "subscribe", "{\"user\":\"ann-sub\",\"channel\":\"default:steered\",\"data\":{\"hi\":1}}");
             JsonNode told = ann.push("subscribe");
-            assertEquals("default:steered", told.path("channel").asText());
+            assertEquals("default:steered", told.path("channel").asString());
             assertEquals("{\"hi\":1}", told.at("/subscribe/data").toString());
 
             result(2, "publish", "{\"channel\":\"steered\",\"data\":\"for ann\"}");
-            assertEquals("for ann", ann.publication().path("data").asText());
+            assertEquals("for ann", ann.publication().path("data").asString());
 
             result(2, "unsubscribe", "{\"user\":\"ann-sub\",\"channel\":\"default:steered\"}");
             assertEquals(2000, ann.push("unsubscribe").at("/unsubscribe/code").asInt());
@@ -355,7 +355,7 @@ class EdgeApiIT {
                     0,
                     "subscribe",
                     "{\"user\":\"ann-since\",\"channel\":\"default:since\",\"recover_since\":{\"offset\":1,\"epoch\":\""
-                            + first.path("epoch").asText() + "\"}}");
+                            + first.path("epoch").asString() + "\"}}");
             assertEquals(2, ann.publication().path("data").asInt());
         }
     }
@@ -366,7 +366,7 @@ class EdgeApiIT {
                 EdgeClient stays = new EdgeClient(edge(2))) {
             gone.ask("connect", token("eve"));
             String spared =
-                    stays.ask("connect", token("eve")).at("/connect/client").asText();
+                    stays.ask("connect", token("eve")).at("/connect/client").asString();
             result(
                     0,
                     "disconnect",
@@ -515,7 +515,7 @@ class EdgeApiIT {
         assertEquals(200, response.statusCode());
         assertEquals(code, code(response), response::body);
         String message =
-                EdgeHttpCall.parsed(response.body()).at("/error/message").asText();
+                EdgeHttpCall.parsed(response.body()).at("/error/message").asString();
         assertTrue(text == null || message.contains(text), message);
     }
 

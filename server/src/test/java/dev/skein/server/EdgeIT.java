@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.server.testing.TestNodes;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.file.Path;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The edge of three real nodes, spoken to over WebSockets. */
 @Timeout(180)
@@ -68,7 +68,7 @@ class EdgeIT {
                 JsonNode publication = bob.publication();
                 assertEquals(i, publication.at("/data/n").asInt());
                 assertEquals(i, publication.path("offset").asLong());
-                assertFalse(publication.at("/info/client").asText().isEmpty());
+                assertFalse(publication.at("/info/client").asString().isEmpty());
             }
         }
     }
@@ -96,7 +96,7 @@ class EdgeIT {
             try (EdgeClient reader = EdgeClient.connected(edge("eu-a"))) {
                 reader.ask("subscribe", "{\"channel\":\"chat:missed\",\"recoverable\":true}");
                 publish(publisher, "chat:missed", 1);
-                epoch = reader.publication().path("epoch").asText();
+                epoch = reader.publication().path("epoch").asString();
                 assertFalse(epoch.isEmpty(), "the first publication names the epoch");
             }
             for (int i = 2; i <= 700; i++) {
@@ -108,7 +108,7 @@ class EdgeIT {
                 assertTrue(subscribed.path("recovered").asBoolean(), subscribed.toString());
                 assertTrue(subscribed.path("was_recovering").asBoolean());
                 assertEquals(1, subscribed.path("offset").asLong());
-                assertEquals(epoch, subscribed.path("epoch").asText());
+                assertEquals(epoch, subscribed.path("epoch").asString());
                 publish(publisher, "chat:missed", 701);
                 for (int i = 2; i <= 701; i++) {
                     JsonNode publication = again.publication();
@@ -184,7 +184,7 @@ class EdgeIT {
                 publisher.ask("publish", "{\"channel\":\"chat:delta\",\"data\":" + data + "}");
                 JsonNode publication = reader.publication();
                 assertEquals(i > 1, publication.path("delta").asBoolean(), publication.toString());
-                String sent = publication.path("data").textValue();
+                String sent = publication.path("data").stringValue();
                 if (i == 1) {
                     assertEquals(data, sent);
                 } else {
@@ -207,7 +207,7 @@ class EdgeIT {
                     client.ask("history", "{\"channel\":\"chat:past\"}").path("history");
             assertEquals(5, position.path("offset").asLong());
             assertEquals(0, position.path("publications").size());
-            String epoch = position.path("epoch").asText();
+            String epoch = position.path("epoch").asString();
 
             assertEquals("[1, 2]", numbers(client, "{\"channel\":\"chat:past\",\"limit\":2}"));
             assertEquals("[1, 2, 3, 4, 5]", numbers(client, "{\"channel\":\"chat:past\",\"limit\":-1}"));
@@ -257,7 +257,7 @@ class EdgeIT {
         try (EdgeClient client = EdgeClient.connected(edge("us-a"))) {
             JsonNode answer = client.ask(command, request);
             assertEquals(code, answer.at("/error/code").asInt(), answer.toString());
-            assertFalse(answer.at("/error/message").asText().isEmpty());
+            assertFalse(answer.at("/error/message").asString().isEmpty());
             publish(client, "chat:goes-on", 1);
         }
     }
@@ -296,8 +296,8 @@ class EdgeIT {
         try (EdgeStream stream = events ? EdgeStream.ofEvents(node, connect) : EdgeStream.ofLines(node, connect);
                 EdgeClient publisher = EdgeClient.connected(edge("eu-a"))) {
             JsonNode connected = stream.next().path("connect");
-            assertFalse(connected.path("session").asText().isEmpty());
-            assertEquals("us-a", connected.path("node").asText());
+            assertFalse(connected.path("session").asString().isEmpty());
+            assertEquals("us-a", connected.path("node").asString());
             assertTrue(connected.path("pong").asBoolean());
 
             String subscribe = "{\"id\":2,\"subscribe\":{\"channel\":\"" + channel + "\"}}";
@@ -333,16 +333,16 @@ class EdgeIT {
         try (EdgeClient publisher = EdgeClient.connected(edge("eu-a"))) {
             try (EdgeStream stream = EdgeStream.ofPushes(edge("us-a"), events, connect)) {
                 JsonNode connected = stream.next().path("connect");
-                assertFalse(connected.path("session").asText().isEmpty(), connected.toString());
+                assertFalse(connected.path("session").asString().isEmpty(), connected.toString());
                 assertFalse(connected.path("pong").asBoolean());
                 assertTrue(
                         connected.path("subs").path(channel).path("recoverable").asBoolean());
                 assertFalse(connected.path("subs").has("other:x"), "what can't be followed is left out");
                 publish(publisher, channel, 1);
                 JsonNode first = stream.next();
-                assertEquals(channel, first.path("channel").asText());
+                assertEquals(channel, first.path("channel").asString());
                 assertEquals(1, first.at("/pub/data/n").asInt());
-                epoch = first.at("/pub/epoch").asText();
+                epoch = first.at("/pub/epoch").asString();
                 assertEquals(404, stream.send(connected, "{\"id\":9,\"publish\":{}}"), "nobody speaks for it");
             }
             publish(publisher, channel, 2);
@@ -405,14 +405,14 @@ class EdgeIT {
             JsonNode begin = poll("chat:polled", "").get();
             publish(publisher, "chat:polled", 1);
             publish(publisher, "chat:polled", 2);
-            String position = begin.path("position").asText();
+            String position = begin.path("position").asString();
             for (int seen = 0; seen < 2; ) {
                 JsonNode answer = poll("chat:polled", position).get();
                 for (JsonNode message : answer.path("messages")) {
                     assertEquals(++seen, message.at("/data/n").asInt());
                     assertEquals(seen, message.path("offset").asLong());
                 }
-                position = answer.path("position").asText();
+                position = answer.path("position").asString();
             }
             CompletableFuture<JsonNode> waiting = poll("chat:polled", position);
             publish(publisher, "chat:polled", 3);
@@ -420,7 +420,7 @@ class EdgeIT {
 
             JsonNode foreign = poll("chat:polled", "zzz.1").get();
             assertTrue(foreign.path("reset").asBoolean());
-            assertTrue(foreign.path("position").asText().endsWith(".3"), foreign.toString());
+            assertTrue(foreign.path("position").asString().endsWith(".3"), foreign.toString());
             assertEquals(
                     400,
                     EdgeHttpCall.get(edge("us-a"), "/poll?channel=chat:polled&after=x")
@@ -524,7 +524,7 @@ class EdgeIT {
     private static String numbers(EdgeClient client, String request) {
         return client.ask("history", request)
                 .at("/history/publications")
-                .findValuesAsText("n")
+                .findValuesAsString("n")
                 .toString();
     }
 

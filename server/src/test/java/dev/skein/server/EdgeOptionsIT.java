@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.EdgeClients;
 import dev.skein.proto.admin.v1.EdgeGrant;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What namespaces' options come to at the edge of real nodes, for clients whose credentials allow everything. */
 @Timeout(180)
@@ -251,7 +251,7 @@ class EdgeOptionsIT {
                                     .asInt()
                             == 1);
             nodes.api("publish", "{\"channel\":\"hidden:room\",\"data\":1}");
-            JsonNode first = ann.push(push -> push.path("channel").asText().equals("hidden:room"));
+            JsonNode first = ann.push(push -> push.path("channel").asString().equals("hidden:room"));
             assertTrue(first.has("pub"), first::toString);
         }
     }
@@ -263,15 +263,15 @@ class EdgeOptionsIT {
                 EdgeClient ann = nodes.client("ann")) {
             assertTrue(eve.next().has("connect"));
             ann.ask("subscribe", channel("forgetful:stage"));
-            eve.await(push -> push.at("/join/info/user").asText().equals("ann"));
+            eve.await(push -> push.at("/join/info/user").asString().equals("ann"));
         }
     }
 
     private static String joined(EdgeClient client, String channel) {
         return client.push(push ->
-                        push.has("join") && push.path("channel").asText().equals(channel))
+                        push.has("join") && push.path("channel").asString().equals(channel))
                 .at("/join/info/user")
-                .asText();
+                .asString();
     }
 
     @Test

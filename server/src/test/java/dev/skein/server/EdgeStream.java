@@ -1,8 +1,5 @@
 package dev.skein.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,6 +14,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A bare client of the edge without WebSockets: an endless response in JSON, and a request for each frame of commands. */
 final class EdgeStream implements AutoCloseable {
@@ -95,8 +95,8 @@ final class EdgeStream implements AutoCloseable {
     /** The same, at another node. */
     int send(String at, JsonNode connected, String frame) {
         ObjectNode body = JSON.createObjectNode();
-        body.put("session", connected.path("session").asText());
-        body.put("node", connected.path("node").asText());
+        body.put("session", connected.path("session").asString());
+        body.put("node", connected.path("node").asString());
         body.put("data", frame);
         return send(
                         HttpRequest.newBuilder(URI.create("http://" + at + "/emulation"))

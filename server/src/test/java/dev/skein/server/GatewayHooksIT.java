@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.client.v1.HistoryRequest;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.MessagingGrpc;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A node whose gateway asks a backend over HTTP. JSON is written with apostrophes for quotes. */
 @Timeout(120)
@@ -130,7 +130,7 @@ class GatewayHooksIT {
             assertEquals(1, connected.at("/data/hello").asInt(), connected::toString);
             assertEquals(3, connected.at("/subs/personal#ann/data/unread").asInt());
             assertFalse(connected.toString().contains("plan"));
-            String request = "{'client':'" + connected.path("client").asText() + "','transport':'websocket',"
+            String request = "{'client':'" + connected.path("client").asString() + "','transport':'websocket',"
                     + "'protocol':'json','encoding':'json','user':'ann','method':'echo','data':[1],"
                     + "'meta':{'plan':'pro'}}";
             assertEquals(
@@ -157,7 +157,7 @@ class GatewayHooksIT {
     void publishesAreModeratedInOrder() {
         try (EdgeClient ann = ann()) {
             JsonNode subscribed = ask(ann, "subscribe", "{'channel':'chat:hall'}");
-            assertEquals("cats", subscribed.at("/subscribe/data/topic").asText());
+            assertEquals("cats", subscribed.at("/subscribe/data/topic").asString());
             List<String> sent = new ArrayList<>(List.of("darn", "spam", "typing", "once", "once"));
             IntStream.range(0, 10).forEach(i -> sent.add("m" + i));
             for (int i = 0; i < sent.size(); i++) {
@@ -166,10 +166,10 @@ class GatewayHooksIT {
             }
 
             JsonNode masked = ann.publication();
-            assertEquals("****", masked.path("data").asText());
-            assertEquals("yes", masked.at("/tags/moderated").asText());
-            assertEquals("Ann", masked.at("/info/conn_info/name").asText());
-            assertEquals("guest", masked.at("/info/chan_info/role").asText());
+            assertEquals("****", masked.path("data").asString());
+            assertEquals("yes", masked.at("/tags/moderated").asString());
+            assertEquals("Ann", masked.at("/info/conn_info/name").asString());
+            assertEquals("guest", masked.at("/info/chan_info/role").asString());
             for (int i = 0; i < sent.size(); i++) {
                 JsonNode reply = ann.await(any -> any.has("id"));
                 assertEquals(reply.path("id").asInt() == 101 ? 1000 : 0, code(reply), reply::toString);
@@ -264,14 +264,14 @@ class GatewayHooksIT {
             assertEquals(
                     List.of("chat:brief", "chat:lease.lost"),
                     ended.stream()
-                            .map(push -> push.path("channel").asText())
+                            .map(push -> push.path("channel").asString())
                             .sorted()
                             .toList());
             ended.forEach(
                     push -> assertEquals(2501, push.at("/unsubscribe/code").asInt()));
             eventually("the refreshed info is published", () -> {
                 ask(ann, "publish", "{'channel':'chat:lease.kept','data':1}");
-                return ann.publication().at("/info/chan_info/role").asText().equals("member");
+                return ann.publication().at("/info/chan_info/role").asString().equals("member");
             });
         }
     }
@@ -283,7 +283,7 @@ class GatewayHooksIT {
 
             JsonNode reply = ask(bob, "rpc", "{'method':'echo'}");
 
-            assertEquals("free", reply.at("/rpc/data/request/meta/plan").asText(), reply::toString);
+            assertEquals("free", reply.at("/rpc/data/request/meta/plan").asString(), reply::toString);
         }
     }
 
@@ -364,7 +364,7 @@ class GatewayHooksIT {
     private static List<String> history(String channel) {
         JsonNode page = api("history", "{'channel':'" + channel + "','limit':100}");
         assertTrue(page.has("result"), page::toString);
-        return page.at("/result/publications").findValuesAsText("data");
+        return page.at("/result/publications").findValuesAsString("data");
     }
 
     private static JsonNode api(String method, String request) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.DrainRequest;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The gateway and metrics ports of three real nodes, as browsers, backends, proxies and probes use them. */
 @Timeout(120)
@@ -158,7 +158,7 @@ class GatewayIT {
         assertTrue(publish("large", new byte[255 << 10]).has("result"));
         assertTrue(publish("large", new byte[257 << 10])
                 .at("/error/message")
-                .asText()
+                .asString()
                 .contains("262144"));
 
         HttpResponse<String> huge = post("/api/publish", "x".repeat(9 << 20));
@@ -261,7 +261,7 @@ class GatewayIT {
         assertEquals(80, responses.size(), responses::toString);
         for (int i = 0; i < 80; i++) {
             // A slow disk makes the shard shed load, whoever publishes. No other refusal is right.
-            if (responses.get(i).at("/error/message").asText().startsWith("shard: commits take")) {
+            if (responses.get(i).at("/error/message").asString().startsWith("shard: commits take")) {
                 String channel = "wide" + i;
                 eventually(() -> assertEquals(
                         1,
@@ -315,7 +315,7 @@ class GatewayIT {
 
             JsonNode text = client.publication();
             assertEquals("{}", text.path("data").toString());
-            assertEquals("aGVsbG8=", text.at("/tags/skein-edge-base64").asText());
+            assertEquals("aGVsbG8=", text.at("/tags/skein-edge-base64").asString());
             assertEquals(1, client.publication().path("data").asInt());
         }
     }
@@ -442,7 +442,7 @@ class GatewayIT {
     void aJsonNamespaceRefusesOtherPayloadsFromEveryPublisher() {
         JsonNode refused = publish("web:strict", "hello".getBytes(UTF_8)).path("error");
         assertEquals(107, refused.path("code").asInt());
-        assertTrue(refused.path("message").asText().endsWith("(expected: JSON, which namespace web requires)"));
+        assertTrue(refused.path("message").asString().endsWith("(expected: JSON, which namespace web requires)"));
         assertEquals(
                 107,
                 api("publish", "{\"channel\":\"web:strict\",\"b64data\":\"/w==\",\"skip_history\":true}")

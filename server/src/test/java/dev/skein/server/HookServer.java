@@ -2,7 +2,6 @@ package dev.skein.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** An application's backend on loopback, which records what its hooks are asked. */
 final class HookServer implements AutoCloseable {
@@ -19,7 +19,7 @@ final class HookServer implements AutoCloseable {
     record Asked(String event, String cookie, JsonNode body) {
 
         String text(String pointer) {
-            return body.at(pointer).asText();
+            return body.at(pointer).asString();
         }
     }
 

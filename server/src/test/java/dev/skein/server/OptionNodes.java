@@ -2,7 +2,6 @@ package dev.skein.server;
 
 import static dev.skein.core.testing.Eventually.eventually;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** Three real nodes that control access, and their namespaces with options for the edge. */
 final class OptionNodes implements AutoCloseable {

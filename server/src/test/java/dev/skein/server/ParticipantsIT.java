@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.Limits;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Rooms with participants, at a storage node and a gateway-only node. Each test has a namespace of its own. */
 @Timeout(120)
@@ -74,7 +74,7 @@ class ParticipantsIT {
         long removal = offset(change(ann, "a", "'remove','user':'bob'"));
         say(ann, "a", "after");
 
-        assertEquals("before", bob.publication().path("data").asText());
+        assertEquals("before", bob.publication().path("data").asString());
         JsonNode last = bob.publication();
         assertEquals(removal, last.path("offset").asLong());
         assertEquals(json("{'action':'remove','user':'bob'}"), last.path("data").toString());
@@ -122,7 +122,7 @@ class ParticipantsIT {
         assertOk(publish(connect("eve", cluster.gateway), "a", "'data':'of eve','ephemeral':true"));
         assertOk(publish(ann, "a", "'data':'of ann','ephemeral':true"));
 
-        assertEquals("of ann", bob.publication().path("data").asText());
+        assertEquals("of ann", bob.publication().path("data").asString());
     }
 
     @Test
@@ -147,8 +147,8 @@ class ParticipantsIT {
 
         assertOk(subscribe(bob, "a", ",'recover':true,'offset':0"));
 
-        assertEquals("add", bob.publication().at("/data/action").asText());
-        assertEquals("welcome", bob.publication().path("data").asText());
+        assertEquals("add", bob.publication().at("/data/action").asString());
+        assertEquals("welcome", bob.publication().path("data").asString());
         for (JsonNode read : List.of(
                 call(bob, "history", channel("a")),
                 call(bob, "folded_history", channel("a")),
@@ -183,7 +183,7 @@ class ParticipantsIT {
                 "Slow",
                 call(ann, "room", channel("slow"))
                         .at("/rpc/data/room/description/name")
-                        .asText());
+                        .asString());
     }
 
     @Test
@@ -205,7 +205,7 @@ class ParticipantsIT {
         assertEquals(CONFLICT, code(change(bob, "a", "'join'")));
         assertEquals(
                 List.of("bob"),
-                call(ann, "participants", channel("a") + ",'banned':true").findValuesAsText("user"));
+                call(ann, "participants", channel("a") + ",'banned':true").findValuesAsString("user"));
         assertOk(change(ann, "a", "'unban','user':'bob'"));
         assertOk(change(bob, "a", "'join'"));
         assertTrue(change(bob, "a", "'join'").at("/rpc/data/duplicate").asBoolean());
@@ -228,7 +228,7 @@ class ParticipantsIT {
                 "ann",
                 call(bob, "room", channel(name))
                         .at("/rpc/data/room/direct_with")
-                        .asText());
+                        .asString());
         assertEquals(DENIED, code(change(ann, name, "'add','user':'eve'")));
         assertOk(change(bob, name, "'ban','user':'ann'"));
         assertEquals(CONFLICT, code(change(ann, name, "'open_direct','user':'bob'")));
@@ -281,8 +281,8 @@ class ParticipantsIT {
         String reacted = channel("a") + ",'reaction':'x','target':" + message;
         JsonNode first = call(ann, "reactions", reacted + ",'limit':1").at("/rpc/data");
 
-        assertEquals(List.of("bob"), seen.findValuesAsText("user"));
-        assertEquals(List.of("cy"), rest.findValuesAsText("user"));
+        assertEquals(List.of("bob"), seen.findValuesAsString("user"));
+        assertEquals(List.of("cy"), rest.findValuesAsString("user"));
         assertEquals(json("['cy']"), first.path("users").toString());
         assertEquals(
                 json("{'users':['bob']}"),
@@ -302,7 +302,7 @@ class ParticipantsIT {
         List<String> listed = new ArrayList<>();
         for (String after = ",'after':''"; after != null; ) {
             JsonNode page = list(bob, ",'limit':3" + after);
-            listed.addAll(page.findValuesAsText("channel"));
+            listed.addAll(page.findValuesAsString("channel"));
             after = page.has("next") ? ",'after':" + page.path("next") : null;
         }
 
@@ -310,7 +310,7 @@ class ParticipantsIT {
         assertEquals(
                 rooms.stream().map(room -> namespace + ":" + room).toList(),
                 listed.stream().sorted().toList());
-        assertEquals("news", list(bob, "").at("/rooms/0/last_message/data").asText());
+        assertEquals("news", list(bob, "").at("/rooms/0/last_message/data").asString());
         assertEquals(107, code(call(bob, "rooms", "'namespace':'" + namespace + "','after':'x'")));
     }
 
@@ -349,8 +349,8 @@ class ParticipantsIT {
         assertOk(change(bob, "a", "'leave'"));
 
         JsonNode event = ann.publication().at("/skein_summary/room_events/0");
-        assertEquals("bob", event.path("author").asText());
-        assertEquals("leave", event.at("/room/action").asText());
+        assertEquals("bob", event.path("author").asString());
+        assertEquals("leave", event.at("/room/action").asString());
     }
 
     @Test
@@ -381,8 +381,8 @@ class ParticipantsIT {
     }
 
     private static void awaitList(EdgeClient client, String field, String value) {
-        client.push(push ->
-                push.has("message") && push.at("/message/data" + field).asText().equals(value));
+        client.push(push -> push.has("message")
+                && push.at("/message/data" + field).asString().equals(value));
     }
 
     private JsonNode list(EdgeClient client, String more) {
@@ -393,7 +393,7 @@ class ParticipantsIT {
     private String directWith(EdgeClient client, String user) {
         return call(client, "room", "'namespace':'" + namespace + "','direct_with':'" + user + "'")
                 .at("/rpc/data/room/channel")
-                .asText()
+                .asString()
                 .substring(namespace.length() + 1);
     }
 

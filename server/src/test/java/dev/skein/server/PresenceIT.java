@@ -4,7 +4,6 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Presence at the edge of three real nodes, each in a region of its own. */
 @Timeout(180)
@@ -96,10 +96,10 @@ class PresenceIT {
                 assertEquals(1, stats.path("num_users").asInt(), "both are anonymous");
                 JsonNode members =
                         alice.ask("presence", "{\"channel\":\"chat:room\"}").at("/presence/presence");
-                members.fields()
-                        .forEachRemaining(member -> assertEquals(
+                members.properties()
+                        .forEach(member -> assertEquals(
                                 member.getKey(),
-                                member.getValue().path("client").asText()));
+                                member.getValue().path("client").asString()));
                 alice.ask("unsubscribe", "{\"channel\":\"chat:room\"}");
                 assertEquals(1, count(alice, "chat:room"));
                 eventually("one member", () -> count(eve, "chat:room") == 1);
@@ -112,19 +112,19 @@ class PresenceIT {
     void whoAskedIsToldWhoComesAndGoes() {
         try (EdgeClient bob = EdgeClient.connected(edge("ap-a"))) {
             bob.ask("subscribe", "{\"channel\":\"chat:hall\",\"join_leave\":true}");
-            String self = members(bob, "chat:hall").fieldNames().next();
+            String self = members(bob, "chat:hall").propertyNames().iterator().next();
             String joined;
             try (EdgeClient alice = EdgeClient.connected(edge("us-a"))) {
                 alice.ask("subscribe", "{\"channel\":\"chat:hall\"}");
                 joined = bob.push(push -> push.has("join")
-                                && !push.at("/join/info/client").asText().equals(self))
+                                && !push.at("/join/info/client").asString().equals(self))
                         .at("/join/info/client")
-                        .asText();
+                        .asString();
                 assertTrue(members(alice, "chat:hall").has(joined));
             }
             assertEquals(
                     joined,
-                    bob.push(push -> push.has("leave")).at("/leave/info/client").asText());
+                    bob.push(push -> push.has("leave")).at("/leave/info/client").asString());
         }
     }
 

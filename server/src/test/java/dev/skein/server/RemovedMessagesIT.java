@@ -4,7 +4,6 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeletionGrpc;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Who gets trimmed and superseded messages, at a storage node (0) and at a gateway-only node (1). */
 @Timeout(90)
@@ -76,7 +76,7 @@ class RemovedMessagesIT {
         String before = EdgeHttpCall.json(edge, "/poll?channel=" + channel)
                 .join()
                 .path("position")
-                .asText();
+                .asString();
         try (ScriptedClient client = attached(node, channel)) {
             publish(channel, "a");
             publish(channel, "b", "c", "d");

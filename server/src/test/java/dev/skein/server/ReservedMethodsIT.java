@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.testing.Eventually;
 import dev.skein.server.config.EdgeConfig;
 import java.nio.file.Path;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The gateway's {@code skein.*} methods, as the SDK of any language would call them. */
 @Timeout(120)
@@ -164,7 +164,7 @@ class ReservedMethodsIT {
         JsonNode reply = call(connect(cluster.storage, "ann"), method, request);
 
         assertEquals(107, code(reply), reply::toString);
-        assertTrue(reply.at("/error/message").asText().contains(text), reply::toString);
+        assertTrue(reply.at("/error/message").asString().contains(text), reply::toString);
     }
 
     @ParameterizedTest
@@ -183,13 +183,13 @@ class ReservedMethodsIT {
 
         Eventually.eventually(() -> {
             JsonNode list = call(ann, "gateways", "{}").at("/rpc/data");
-            assertEquals("us", list.path("region").asText());
-            assertEquals("healthy", list.at("/regions/0/health").asText());
+            assertEquals("us", list.path("region").asString());
+            assertEquals("healthy", list.at("/regions/0/health").asString());
             assertEquals(
                     Set.of(address(cluster.gateway), address(cluster.storage)),
                     list.at("/regions/0/gateways")
                             .valueStream()
-                            .map(JsonNode::asText)
+                            .map(JsonNode::asString)
                             .collect(Collectors.toSet()));
         });
     }
@@ -251,7 +251,7 @@ class ReservedMethodsIT {
     private static List<String> history(EdgeClient client, String channel) {
         return call(client, "history", "{'channel':'" + channel + "'}")
                 .requiredAt("/rpc/data")
-                .findValuesAsText("data");
+                .findValuesAsString("data");
     }
 
     private static JsonNode call(EdgeClient client, String method, String data) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.Limits;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A namespace's room options, at a storage node and a gateway-only node. Each test has a namespace of its own. */
 @Timeout(120)
@@ -152,7 +152,7 @@ class RoomOptionsIT {
 
         assertEquals(111, refusal.path("code").asInt());
         assertTrue(
-                refusal.path("message").asText().contains("at most 1 a second in namespace rate"), refusal::toString);
+                refusal.path("message").asString().contains("at most 1 a second in namespace rate"), refusal::toString);
         assertTrue(refusal.path("retry_after_ms").asInt() > 0, refusal::toString);
         for (int i = 0; i < 10; i++) {
             assertTrue(publish(eve.get(1), "a", first).at("/rpc/data/duplicate").asBoolean());
@@ -209,10 +209,10 @@ class RoomOptionsIT {
         for (int i = 0; i < 20; i++) {
             assertAccepted(publish(ann, "a", "'data':'only in memory','ephemeral':true"));
             viewers.forEach(viewer ->
-                    assertEquals("ann", viewer.publication().at("/info/user").asText()));
+                    assertEquals("ann", viewer.publication().at("/info/user").asString()));
             assertAccepted(publish(ann, "a", "'data':'on the disk'"));
             viewers.forEach(viewer -> assertEquals(
-                    "on the disk", viewer.publication().path("data").asText()));
+                    "on the disk", viewer.publication().path("data").asString()));
         }
 
         assertTrue(anyLogHolds("on the disk"));
@@ -418,8 +418,8 @@ class RoomOptionsIT {
         EdgeClient ann = connect(token, cluster.gateway);
 
         JsonNode counts = call(ann, "unread", "{'channels':" + channels + "}").at("/rpc/data/counts");
-        assertEquals(List.of("103", "103", "403", "103"), counts.findValuesAsText("code"));
-        assertEquals(List.of("1", "1"), counts.findValuesAsText("unread"));
+        assertEquals(List.of("103", "103", "403", "103"), counts.findValuesAsString("code"));
+        assertEquals(List.of("1", "1"), counts.findValuesAsString("unread"));
         assertEquals(
                 403,
                 call(ann, "unread", "{'channels':['hooked:denied']}")

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Summarised subscriptions at a gateway-only node, which learns everything from the storage node. */
 @Timeout(120)
@@ -60,7 +60,7 @@ class SummariesIT {
         assertEquals(
                 List.of("react", "read"),
                 seen.stream()
-                        .flatMap(pub -> pub.findValuesAsText("kind").stream())
+                        .flatMap(pub -> pub.findValuesAsString("kind").stream())
                         .toList());
         assertTrue(seen.stream().noneMatch(pub -> pub.has("tags")), seen::toString);
     }
@@ -93,7 +93,7 @@ class SummariesIT {
         change(bob, "chat:cascade", "'kind':'delete','target':1");
         change(connect("ann", cluster.storage), "chat:cascade", "'kind':'read','target':1");
 
-        assertEquals("delete", ann.publication().at("/tags/skein-edge-change").asText());
+        assertEquals("delete", ann.publication().at("/tags/skein-edge-change").asString());
         assertEquals(
                 json("{'offset':4,'own':[{'offset':4,'kind':'read','target':1}]}"),
                 summary(ann).toString());
@@ -109,7 +109,7 @@ class SummariesIT {
         IntStream.range(0, 50).forEach(i -> call(eve, "publish", typing));
         call(connect("bob", cluster.storage), "publish", typing);
 
-        List<JsonNode> seen = until(ann, pub -> pub.at("/info/user").asText().equals("bob"));
+        List<JsonNode> seen = until(ann, pub -> pub.at("/info/user").asString().equals("bob"));
         long seconds = seen.stream()
                 .map(pub -> pub.path("time").asLong() / 1_000)
                 .distinct()
@@ -187,7 +187,7 @@ class SummariesIT {
                 denied.await("end");
                 assertFalse(denied.has("viewers"), denied::toString);
             }
-            assertEquals("end", ann.publication().path("data").asText());
+            assertEquals("end", ann.publication().path("data").asString());
         }
     }
 
@@ -206,7 +206,7 @@ class SummariesIT {
 
         crowd.forEach(client -> client.send(json("{'id':9,'subscribe':{'channel':'chat:joins'}}")));
         crowd.forEach(
-                client -> all.push(push -> push.at("/join/info/user").asText().equals("crowd")));
+                client -> all.push(push -> push.at("/join/info/user").asString().equals("crowd")));
         cluster.publish("chat:joins", "2");
 
         int joins = 0;

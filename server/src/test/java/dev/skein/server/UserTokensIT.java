@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The rules for users that take more than one request to show. {@link AccessMatrixIT} has the others. */
 @Timeout(120)
@@ -559,13 +559,13 @@ class UserTokensIT {
             assertEquals(List.of(), allowed(ann, "other:room"));
             assertTrue(subscribe(ann, "other:$bad", "'allow':['admin']")
                     .at("/error/message")
-                    .asText()
+                    .asString()
                     .contains("allow: admin"));
 
             ann.ask("unsubscribe", "{\"channel\":\"other:$read\"}");
             assertEquals(List.of(), allowed(ann, "other:$read"));
             cluster.asRoot("Admin/RevokeTokens", "revocation {token_id: 'other:$all'}");
-            assertEquals("other:$all", ann.push("unsubscribe").path("channel").asText());
+            assertEquals("other:$all", ann.push("unsubscribe").path("channel").asString());
             assertEquals(List.of(), allowed(ann, "other:$all"));
         }
     }
@@ -576,7 +576,7 @@ class UserTokensIT {
             ann.ask("connect", "{\"token\":\"" + AccessCluster.bare(ANN) + "\"}");
             subscribe(ann, "other:lost", "'allow':['presence']");
             subscribe(ann, "other:kept", "'allow':['presence']");
-            ann.push(push -> push.has("join") && push.path("channel").asText().equals("other:kept"));
+            ann.push(push -> push.has("join") && push.path("channel").asString().equals("other:kept"));
             String narrower = AccessCluster.bare(token("users", "ann", "'channel':'other:lost'"));
             ann.ask("sub_refresh", "{\"channel\":\"other:lost\",\"token\":\"" + narrower + "\"}");
 
@@ -586,9 +586,9 @@ class UserTokensIT {
                 other.send("enter {channel: 'other:kept'}");
                 assertEquals(
                         "other:kept",
-                        ann.push(push -> push.at("/join/info/user").asText().equals("root"))
+                        ann.push(push -> push.at("/join/info/user").asString().equals("root"))
                                 .path("channel")
-                                .asText());
+                                .asString());
             }
         }
     }

@@ -2,8 +2,6 @@ package dev.skein.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
@@ -20,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An endpoint on loopback that records the requests to each path. It responds with 204 unless told otherwise. */
 final class WebhookReceiver implements AutoCloseable {
@@ -41,7 +41,7 @@ final class WebhookReceiver implements AutoCloseable {
 
         List<String> texts() {
             return messages.stream()
-                    .map(message -> message.path("text").asText())
+                    .map(message -> message.path("text").asString())
                     .toList();
         }
 

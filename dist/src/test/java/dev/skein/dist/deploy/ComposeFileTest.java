@@ -3,7 +3,6 @@ package dev.skein.dist.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.SkeinConfig;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The Compose file agrees with the server's configuration keys, and with the files beside it. */
 class ComposeFileTest {
@@ -25,7 +25,7 @@ class ComposeFileTest {
         String yaml = Pattern.compile("\\$\\{(\\w+)}")
                 .matcher(DeployFiles.text("compose/node.yaml"))
                 .replaceAll(variable ->
-                        service.get("environment").required(variable.group(1)).asText());
+                        service.get("environment").required(variable.group(1)).asString());
 
         SkeinConfig config = SkeinConfig.parse(yaml, name);
 

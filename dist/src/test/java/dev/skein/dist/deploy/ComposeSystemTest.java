@@ -4,7 +4,6 @@ import static dev.skein.dist.deploy.Slowly.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the Skein services of the Compose file as processes. */
 @Tag(Host.TOOLS)
@@ -74,7 +74,7 @@ class ComposeSystemTest {
         Container container = new Container(host, name);
         service.path("environment")
                 .properties()
-                .forEach(each -> container.set(each.getKey(), each.getValue().asText()));
+                .forEach(each -> container.set(each.getKey(), each.getValue().asString()));
         for (String volume : DeployFiles.strings(service.get("volumes"))) {
             String[] parts = volume.split(":", -1);
             if (parts[0].startsWith(".")) {

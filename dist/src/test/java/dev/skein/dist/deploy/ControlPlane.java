@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.cli.certificates.CertificateAuthority;
 import dev.skein.cli.certificates.CertificateRequest;
 import dev.skein.cli.certificates.CertifiedKey;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** A real etcd, API server and controller manager on a loopback address. */
 final class ControlPlane {

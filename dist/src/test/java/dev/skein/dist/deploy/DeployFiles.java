@@ -1,7 +1,5 @@
 package dev.skein.dist.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,6 +9,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Reads the files in {@code deploy/}. */
 final class DeployFiles {
@@ -50,16 +50,16 @@ final class DeployFiles {
     }
 
     static List<String> strings(JsonNode array) {
-        return elements(array).stream().map(JsonNode::asText).toList();
+        return elements(array).stream().map(JsonNode::asString).toList();
     }
 
     static List<String> alertQueries() {
-        return tree("monitoring/alerts.yaml").findValuesAsText("expr");
+        return tree("monitoring/alerts.yaml").findValuesAsString("expr");
     }
 
     /** The panels' queries, as Grafana sends them with all regions and nodes selected. */
     static List<String> dashboardQueries() {
-        return tree("monitoring/dashboard.json").findValuesAsText("expr").stream()
+        return tree("monitoring/dashboard.json").findValuesAsString("expr").stream()
                 .map(query -> query.replace("$job", "skein")
                         .replace("$region", ".*")
                         .replace("$instance", ".*")

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What helm and promtool say about the files, and what the chart renders. No node starts. */
 @Tag(Host.TOOLS)
@@ -61,7 +61,7 @@ class HelmChartSystemTest {
             assertEquals(1, release.selecting("PodDisruptionBudget", pod).size());
             assertEquals(
                     Kubelet.ZONE_LABEL,
-                    pod.at("/spec/topologySpreadConstraints/0/topologyKey").asText());
+                    pod.at("/spec/topologySpreadConstraints/0/topologyKey").asString());
         }
     }
 
@@ -70,9 +70,9 @@ class HelmChartSystemTest {
         Release release = Release.render(host, "us", "");
         JsonNode scaler = release.all("HorizontalPodAutoscaler").get(0).get("spec");
         JsonNode gateways =
-                release.get("Deployment", scaler.at("/scaleTargetRef/name").asText());
+                release.get("Deployment", scaler.at("/scaleTargetRef/name").asString());
         assertFalse(gateways.get("spec").has("replicas"));
-        assertEquals("600m", scaler.at("/metrics/0/pods/target/averageValue").asText());
+        assertEquals("600m", scaler.at("/metrics/0/pods/target/averageValue").asString());
     }
 
     @Test
@@ -103,12 +103,12 @@ class HelmChartSystemTest {
         JsonNode spec = release.get("Ingress", "skein-us-edge").get("spec");
         assertEquals(
                 "/live/connection /live/emulation /live/events /live/poll /live/health" + more,
-                String.join(" ", spec.findValuesAsText("path")));
-        assertEquals("us.example", spec.at("/rules/0/host").asText());
+                String.join(" ", spec.findValuesAsString("path")));
+        assertEquals("us.example", spec.at("/rules/0/host").asString());
         assertEquals(
                 DeployFiles.documents("{hosts: [us.example], secretName: web}"), DeployFiles.elements(spec.get("tls")));
         JsonNode backend = spec.findValue("service");
-        JsonNode service = release.get("Service", backend.get("name").asText());
+        JsonNode service = release.get("Service", backend.get("name").asString());
         assertEquals(service.at("/spec/ports/0/name"), backend.at("/port/name"));
     }
 
@@ -128,7 +128,7 @@ class HelmChartSystemTest {
         JsonNode annotations = release.get("Service", "skein-us-edge").at("/metadata/annotations");
         assertEquals(
                 "{\"default\":\"skein-us-edge\"}",
-                annotations.path("cloud.google.com/backend-config").asText());
+                annotations.path("cloud.google.com/backend-config").asString());
     }
 
     @Test
@@ -148,7 +148,7 @@ class HelmChartSystemTest {
                 DeployFiles.tree("monitoring/alerts.yaml"),
                 release.get("PrometheusRule", "skein-us").get("spec"));
         JsonNode dashboard = release.get("ConfigMap", "skein-us-dashboard").at("/data/skein.json");
-        assertEquals(DeployFiles.tree("monitoring/dashboard.json"), DeployFiles.JSON.readTree(dashboard.asText()));
+        assertEquals(DeployFiles.tree("monitoring/dashboard.json"), DeployFiles.JSON.readTree(dashboard.asString()));
     }
 
     @ParameterizedTest
@@ -169,8 +169,8 @@ class HelmChartSystemTest {
 
     private static String advertised(Release release, String role) {
         JsonNode file = release.get("ConfigMap", "skein-us-" + role).at("/data/node.yaml");
-        JsonNode config = DeployFiles.documents(file.asText()).get(0);
-        return config.at("/node/edge/advertised").asText();
+        JsonNode config = DeployFiles.documents(file.asString()).get(0);
+        return config.at("/node/edge/advertised").asString();
     }
 
     private JsonNode storagePod(String values) throws IOException {

@@ -116,7 +116,7 @@ class HelmClusterSystemTest {
                 DeployFiles.JSON
                         .readTree(skein("keys create --label backups --allow 'backup=*' --json"))
                         .get("key")
-                        .asText());
+                        .asString());
         api.call(
                 "POST",
                 "secrets",
@@ -229,7 +229,7 @@ class HelmClusterSystemTest {
                 List.of("1Gi", "1Gi", "1500Mi", "1500Mi"),
                 elements(api.get("persistentvolumeclaims").get("items")).stream()
                         .map(claim ->
-                                claim.at("/spec/resources/requests/storage").asText())
+                                claim.at("/spec/resources/requests/storage").asString())
                         .toList()));
         assertEquals(first, kubelet.pod("skein-us-0"));
     }

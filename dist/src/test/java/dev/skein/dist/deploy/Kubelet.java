@@ -5,7 +5,6 @@ import static dev.skein.dist.deploy.Slowly.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.function.Executable;
+import tools.jackson.databind.JsonNode;
 
 /** Stands in for the scheduler, the kubelets, the volume driver and DNS. It runs pods as processes and probes them. */
 final class Kubelet implements AutoCloseable {
@@ -69,15 +69,15 @@ final class Kubelet implements AutoCloseable {
             assertEquals(count, all.size());
             all.forEach(pod -> assertTrue(
                     isReady(pod),
-                    () -> pod(pod.at("/metadata/name").asText()).running().output()));
+                    () -> pod(pod.at("/metadata/name").asString()).running().output()));
         });
     }
 
     private static boolean isReady(JsonNode pod) {
         return !pod.get("metadata").has("deletionTimestamp")
                 && elements(pod.at("/status/conditions")).stream()
-                        .anyMatch(condition -> condition.get("type").asText().equals("Ready")
-                                && condition.get("status").asText().equals("True"));
+                        .anyMatch(condition -> condition.get("type").asString().equals("Ready")
+                                && condition.get("status").asString().equals("True"));
     }
 
     private void turn() {
@@ -89,18 +89,18 @@ final class Kubelet implements AutoCloseable {
                 Math::max);
         all.forEach(pod -> attempt(() -> sync(pod)));
         for (JsonNode claim : api.get("persistentvolumeclaims").get("items")) {
-            if (claim.at("/status/phase").asText().equals("Pending")) {
+            if (claim.at("/status/phase").asString().equals("Pending")) {
                 api.call(
                         "PATCH",
-                        "persistentvolumeclaims/" + claim.at("/metadata/name").asText() + "/status",
+                        "persistentvolumeclaims/" + claim.at("/metadata/name").asString() + "/status",
                         "status: {phase: Bound, capacity: " + claim.at("/spec/resources/requests") + "}");
             }
         }
     }
 
     private void sync(JsonNode resource) throws IOException {
-        String name = resource.at("/metadata/name").asText();
-        String uid = resource.at("/metadata/uid").asText();
+        String name = resource.at("/metadata/name").asString();
+        String uid = resource.at("/metadata/uid").asString();
         Pod pod = pods.get(uid);
         if (resource.get("metadata").has("deletionTimestamp")) {
             if (pod == null || pod.terminate()) {
@@ -113,7 +113,7 @@ final class Kubelet implements AutoCloseable {
         } else if (!resource.get("spec").has("nodeName")) {
             schedule(name);
         } else if (pod != null) {
-            report(pod, resource.at("/spec/restartPolicy").asText().equals("Never"));
+            report(pod, resource.at("/spec/restartPolicy").asString().equals("Never"));
         } else if (!held.contains(name)) {
             Container container = new Container(host, name);
             host.name(container.address(), dnsNames(resource, container.address()));
@@ -161,11 +161,11 @@ final class Kubelet implements AutoCloseable {
                 new ArrayList<>(List.of(address.replace('.', '-') + "." + Release.NAMESPACE + ".pod.cluster.local"));
         for (JsonNode service : api.get("services").get("items")) {
             if (Release.selects(service, pod)) {
-                String name = service.at("/metadata/name").asText();
+                String name = service.at("/metadata/name").asString();
                 String domain = name + "." + Release.NAMESPACE + ".svc.cluster.local";
                 names.add(domain);
-                if (name.equals(pod.at("/spec/subdomain").asText())) {
-                    names.add(pod.at("/spec/hostname").asText() + "." + domain);
+                if (name.equals(pod.at("/spec/subdomain").asString())) {
+                    names.add(pod.at("/spec/hostname").asString() + "." + domain);
                 }
             }
         }

@@ -81,7 +81,7 @@ class MonitoringFilesTest {
     @Test
     void everyAlertHasARuleTest() {
         String tests = DeployFiles.text("monitoring/alerts-test.yaml");
-        for (String alert : DeployFiles.tree("monitoring/alerts.yaml").findValuesAsText("alert")) {
+        for (String alert : DeployFiles.tree("monitoring/alerts.yaml").findValuesAsString("alert")) {
             assertTrue(tests.contains("alertname=\"" + alert + "\""), alert);
         }
     }

@@ -4,7 +4,6 @@ import static dev.skein.dist.deploy.DeployFiles.elements;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Base64;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** A pod's processes, with the volumes and variables of its specification. It keeps the files of an earlier one. */
 final class Pod {
@@ -36,11 +36,11 @@ final class Pod {
     }
 
     String name() {
-        return resource.at("/metadata/name").asText();
+        return resource.at("/metadata/name").asString();
     }
 
     String uid() {
-        return resource.at("/metadata/uid").asText();
+        return resource.at("/metadata/uid").asString();
     }
 
     Container container() {
@@ -65,7 +65,7 @@ final class Pod {
                                         && container.status(
                                                         port.get("containerPort")
                                                                 .asInt(),
-                                                        get.get("path").asText())
+                                                        get.get("path").asString())
                                                 == 200));
     }
 
@@ -101,10 +101,11 @@ final class Pod {
 
     private Host.Running run(JsonNode spec) throws IOException {
         spec.path("envFrom")
-                .forEach(source -> secret(source.at("/secretRef/name").asText()).forEach(container::set));
-        spec.path("env").forEach(variable -> container.set(variable.get("name").asText(), value(variable, spec)));
+                .forEach(source ->
+                        secret(source.at("/secretRef/name").asString()).forEach(container::set));
+        spec.path("env").forEach(variable -> container.set(variable.get("name").asString(), value(variable, spec)));
         for (JsonNode mount : spec.get("volumeMounts")) {
-            String at = mount.get("mountPath").asText();
+            String at = mount.get("mountPath").asString();
             Files.createDirectories(container.path(at));
             JsonNode volume = elements(resource.at("/spec/volumes")).stream()
                     .filter(each -> each.get("name").equals(mount.get("name")))
@@ -118,47 +119,47 @@ final class Pod {
     }
 
     private String value(JsonNode variable, JsonNode spec) {
-        String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
-        String amount = variable.at("/valueFrom/resourceFieldRef/resource").asText();
+        String field = variable.at("/valueFrom/fieldRef/fieldPath").asString();
+        String amount = variable.at("/valueFrom/resourceFieldRef/resource").asString();
         if (!amount.isEmpty()) {
-            String quantity = spec.at("/resources/" + amount.replace('.', '/')).asText();
+            String quantity = spec.at("/resources/" + amount.replace('.', '/')).asString();
             return quantity.endsWith("Gi") ? "" + 1024 * Integer.parseInt(quantity.replace("Gi", "")) : quantity;
         }
         return switch (field) {
-            case "" -> variable.get("value").asText();
+            case "" -> variable.get("value").asString();
             case "status.podIP" -> container.address();
             case "metadata.labels['" + Kubelet.ZONE_LABEL + "']" ->
-                resource.at("/metadata/labels").path(Kubelet.ZONE_LABEL).asText();
-            default -> resource.at("/" + field.replace('.', '/')).asText();
+                resource.at("/metadata/labels").path(Kubelet.ZONE_LABEL).asString();
+            default -> resource.at("/" + field.replace('.', '/')).asString();
         };
     }
 
     private Map<String, String> files(JsonNode volume) {
         Map<String, String> files = new HashMap<>();
         if (volume.has("configMap")) {
-            api.get("configmaps/" + volume.at("/configMap/name").asText())
+            api.get("configmaps/" + volume.at("/configMap/name").asString())
                     .get("data")
                     .properties()
-                    .forEach(file -> files.put(file.getKey(), file.getValue().asText()));
+                    .forEach(file -> files.put(file.getKey(), file.getValue().asString()));
         } else if (volume.has("serviceAccountToken")) {
             files.put(
-                    volume.at("/serviceAccountToken/path").asText(),
+                    volume.at("/serviceAccountToken/path").asString(),
                     api.call(
                                     "POST",
                                     "serviceaccounts/"
                                             + resource.at("/spec/serviceAccountName")
-                                                    .asText() + "/token",
+                                                    .asString() + "/token",
                                     "spec: {}")
                             .at("/status/token")
-                            .asText());
+                            .asString());
         } else if (volume.has("secret")) {
-            Map<String, String> secret = secret(volume.at("/secret/secretName").asText());
+            Map<String, String> secret = secret(volume.at("/secret/secretName").asString());
             JsonNode items = volume.at("/secret/items");
             if (items.isMissingNode()) {
                 files.putAll(secret);
             }
             items.forEach(item -> files.put(
-                    item.get("path").asText(), secret.get(item.get("key").asText())));
+                    item.get("path").asString(), secret.get(item.get("key").asString())));
         }
         volume.at("/projected/sources").forEach(source -> files.putAll(files(source)));
         return files;
@@ -169,6 +170,6 @@ final class Pod {
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
                         entry -> new String(
-                                Base64.getDecoder().decode(entry.getValue().asText()), UTF_8)));
+                                Base64.getDecoder().decode(entry.getValue().asString()), UTF_8)));
     }
 }

@@ -2,12 +2,12 @@ package dev.skein.dist.deploy;
 
 import static dev.skein.dist.deploy.Slowly.eventually;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** A Prometheus server that scrapes pods every second, with the labels that the chart's PodMonitor sets. */
 final class Prometheus {

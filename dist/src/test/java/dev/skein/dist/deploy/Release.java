@@ -1,12 +1,12 @@
 package dev.skein.dist.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The resources that {@code helm template} renders for one region.
@@ -31,7 +31,7 @@ record Release(List<JsonNode> resources, String certificateCommands) {
                 DeployFiles.documents(template(host, region, values).succeeded());
         return new Release(
                 resources,
-                find(resources, "Notes", "notes").orElseThrow().get("commands").asText());
+                find(resources, "Notes", "notes").orElseThrow().get("commands").asString());
     }
 
     /** Creates the certificates as the chart's notes say, and the root key. */
@@ -64,7 +64,7 @@ record Release(List<JsonNode> resources, String certificateCommands) {
 
     List<JsonNode> all(String kind) {
         return resources.stream()
-                .filter(resource -> resource.get("kind").asText().equals(kind))
+                .filter(resource -> resource.get("kind").asString().equals(kind))
                 .toList();
     }
 
@@ -85,8 +85,8 @@ record Release(List<JsonNode> resources, String certificateCommands) {
 
     private static Optional<JsonNode> find(List<JsonNode> resources, String kind, String name) {
         return resources.stream()
-                .filter(resource -> resource.get("kind").asText().equals(kind)
-                        && resource.at("/metadata/name").asText().equals(name))
+                .filter(resource -> resource.get("kind").asString().equals(kind)
+                        && resource.at("/metadata/name").asString().equals(name))
                 .findFirst();
     }
 }

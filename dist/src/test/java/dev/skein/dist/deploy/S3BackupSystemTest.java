@@ -44,7 +44,7 @@ class S3BackupSystemTest {
         s3 = new S3Server(host);
         Host.Running node = host.start("skein", "dev", "--port", "0", "--json");
         eventually(() -> endpoint =
-                DeployFiles.JSON.readTree(node.output()).get("client").asText());
+                DeployFiles.JSON.readTree(node.output()).get("client").asString());
         client = SkeinClient.builder()
                 .endpoints(endpoint)
                 .publishTimeout(Duration.ofMinutes(2))

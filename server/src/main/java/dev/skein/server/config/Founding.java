@@ -1,12 +1,12 @@
 package dev.skein.server.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.text.Printable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The cluster part with which a cluster was founded. Every node needs the same one, because the control log is replayed

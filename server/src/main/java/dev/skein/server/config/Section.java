@@ -1,8 +1,5 @@
 package dev.skein.server.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import java.util.ArrayList;
@@ -12,6 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * A mapping of the YAML file that knows its own path. A wrong value adds a problem and reads as a harmless stand-in (empty text,
@@ -35,8 +35,7 @@ final class Section {
         this.node = node.isObject() ? node : MissingNode.getInstance();
         if (!node.isObject() && !node.isMissingNode()) {
             // A text in the wrong place below node.access or in a hook may be a secret.
-            boolean hidden =
-                    node.isTextual() && (path.startsWith("node.access.") || path.startsWith("node.edge.hooks"));
+            boolean hidden = node.isString() && (path.startsWith("node.access.") || path.startsWith("node.edge.hooks"));
             problems.add(path.isEmpty() ? "file" : path, hidden ? "a text" : show(node), "a mapping");
         }
     }
@@ -83,7 +82,7 @@ final class Section {
     }
 
     boolean isText(Option<?> option) {
-        return at(option).isTextual();
+        return at(option).isString();
     }
 
     boolean isEmptyList(Option<?> option) {
@@ -158,8 +157,8 @@ final class Section {
             return Optional.empty();
         }
         return problems.attempt(() -> {
-            String text = value.isTextual() ? variables.expand(name(option), value.textValue()) : "";
-            Checks.check(value.isTextual() && valid.test(text), name(option), "not shown", option.type.expected());
+            String text = value.isString() ? variables.expand(name(option), value.stringValue()) : "";
+            Checks.check(value.isString() && valid.test(text), name(option), "not shown", option.type.expected());
             return text;
         });
     }
@@ -168,7 +167,7 @@ final class Section {
     void refuseUnknownKeys() {
         subsections.stream().filter(each -> !each.known.isEmpty()).forEach(Section::refuseUnknownKeys);
         Map<String, String> spellings = new HashMap<>();
-        node.fieldNames().forEachRemaining(written -> {
+        node.propertyNames().forEach(written -> {
             Optional<String> key = known.values().stream()
                     .filter(option -> option.matches(written))
                     .map(option -> option.key)
@@ -208,8 +207,8 @@ final class Section {
     }
 
     private <T> Optional<T> parse(String name, JsonNode value, ValueType<T> type) {
-        if (value.isTextual()) {
-            return problems.attempt(() -> type.parser().parse(name, value.textValue(), variables));
+        if (value.isString()) {
+            return problems.attempt(() -> type.parser().parse(name, value.stringValue(), variables));
         }
         if (!value.isMissingNode()) {
             problems.add(name, show(value), type.expected());
@@ -239,8 +238,8 @@ final class Section {
 
     /** The content of a list or a mapping is not shown, because it may hold a secret. */
     private static String show(JsonNode value) {
-        if (value.isTextual()) {
-            return Printable.excerpt(value.textValue());
+        if (value.isString()) {
+            return Printable.excerpt(value.stringValue());
         }
         return value.isNull() ? "no value" : value.isArray() ? "a list" : "a mapping";
     }

@@ -1,12 +1,5 @@
 package dev.skein.server.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.skein.core.text.Printable;
 import java.io.StringReader;
 import java.util.HashMap;
@@ -22,6 +15,13 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Turns YAML into mappings, lists, nulls and strings, with aliases and merge keys resolved. A scalar stays the text
@@ -88,7 +88,7 @@ final class YamlTree {
                     node.getStartMark(), "an unsupported YAML tag (expected: ${NAME}, or quotes around a leading !)");
         }
         if (node instanceof ScalarNode scalar) {
-            return scalar.getTag().equals(Tag.NULL) ? NullNode.getInstance() : TextNode.valueOf(scalar.getValue());
+            return scalar.getTag().equals(Tag.NULL) ? NullNode.getInstance() : StringNode.valueOf(scalar.getValue());
         }
         if (node instanceof SequenceNode sequence) {
             ArrayNode list = JsonNodeFactory.instance.arrayNode();

@@ -1,15 +1,16 @@
 package dev.skein.server.runtime;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * What counts as JSON. The gateway and the namespace option {@code payload} share this definition, so a payload that a
@@ -43,7 +44,7 @@ public final class JsonText {
                 throw new IOException("text with a NUL byte");
             }
         }
-        return FACTORY.createParser(text);
+        return FACTORY.createParser(ObjectReadContext.empty(), text);
     }
 
     /** Whether the text starts with the UTF-8 byte order mark, which is three bytes long. */
@@ -81,8 +82,8 @@ public final class JsonText {
                     : "JSON with a number of over " + StreamReadConstraints.DEFAULT_MAX_NUM_LEN
                             + " digits or a name of over " + StreamReadConstraints.DEFAULT_MAX_NAME_LEN + " characters";
         }
-        if (failure instanceof JsonProcessingException invalid) {
-            JsonLocation at = invalid.getLocation();
+        if (failure instanceof JacksonException invalid) {
+            TokenStreamLocation at = invalid.getLocation();
             return "invalid JSON" + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr());
         }
         return message;

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.skein.benchmarks.age.AgeBench;
 import dev.skein.benchmarks.age.AgePlan;
 import dev.skein.benchmarks.age.AgeReport;
@@ -42,6 +41,7 @@ import org.slf4j.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The command behind {@code scripts/bench}. Exit codes: 0 every row was measured, 1 one failed, 2 usage. */
 @Command(

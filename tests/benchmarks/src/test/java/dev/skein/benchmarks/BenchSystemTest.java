@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The command end to end, at its smallest. The figures themselves are nobody's business here. */
 @Tag("slow")
@@ -32,7 +32,7 @@ class BenchSystemTest {
         assertTrue(report.at("/rows/0/deliveriesPerSec").asDouble() > 0, report::toString);
 
         assertFalse(report.get("tls").asBoolean());
-        assertTrue(report.get("skeinJvm").asText().startsWith("c1 ("), report::toString);
+        assertTrue(report.get("skeinJvm").asString().startsWith("c1 ("), report::toString);
     }
 
     @Test
@@ -107,9 +107,9 @@ class BenchSystemTest {
         assertEquals(0, BenchMain.commandLine().execute(arguments.toArray(String[]::new)));
 
         JsonNode report = new ObjectMapper().readTree(json.toFile());
-        assertEquals(List.of(workload), report.get("rows").findValuesAsText("workload"));
+        assertEquals(List.of(workload), report.get("rows").findValuesAsString("workload"));
         JsonNode row = report.at("/rows/0");
-        assertEquals("fsync quorum", row.get("durability").asText());
+        assertEquals("fsync quorum", row.get("durability").asString());
         assertTrue(row.get("msgsPerSec").asDouble() > 0, row::toString);
         assertTrue(row.get("p50Ms").asDouble() > 0, row::toString);
         assertEquals(0, row.get("failed").asDouble(), row::toString);
@@ -132,7 +132,7 @@ class BenchSystemTest {
 
         JsonNode row = new ObjectMapper().readTree(json.toFile()).at("/rows/0");
         assertEquals(0, row.get("runs").asInt());
-        assertTrue(row.get("note").asText().contains("TLS"), row::toString);
+        assertTrue(row.get("note").asString().contains("TLS"), row::toString);
     }
 
     @Test
@@ -150,7 +150,7 @@ class BenchSystemTest {
 
         assertEquals(0, exit);
         JsonNode row = new ObjectMapper().readTree(json.toFile()).get("rows").get(0);
-        assertEquals("met", row.get("verdict").asText(), row::toString);
+        assertEquals("met", row.get("verdict").asString(), row::toString);
         assertEquals(10_000, row.get("values").get("written").asLong());
         assertNothingIsLeftIn(data);
     }

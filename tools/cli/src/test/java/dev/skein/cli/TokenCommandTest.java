@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class TokenCommandTest {
 
@@ -42,8 +42,8 @@ class TokenCommandTest {
                 "{\"info\":{\"n\":1}}");
         JsonNode report = inspect(0, "--config", config, "Bearer " + token);
 
-        assertEquals("accepted", report.path("result").asText());
-        assertEquals("ann", report.path("user").asText());
+        assertEquals("accepted", report.path("result").asString());
+        assertEquals("ann", report.path("user").asString());
         assertEquals("[\"subscribe,history=chat:*\"]", report.path("allow").toString());
         assertEquals(
                 600,
@@ -59,8 +59,8 @@ class TokenCommandTest {
         JsonNode report =
                 inspect(0, "--config", config, create("--config", config, "--channel", "c", "--ttl", "unlimited"));
 
-        assertEquals("node.access.issuers[0]", report.path("issuer").asText());
-        assertEquals("c", report.path("channel").asText());
+        assertEquals("node.access.issuers[0]", report.path("issuer").asString());
+        assertEquals("c", report.path("channel").asString());
         assertFalse(report.has("expires"));
     }
 
@@ -73,7 +73,7 @@ class TokenCommandTest {
                 "k1",
                 inspect(0, "--config", config, create("--config", config, "--user", "ann"))
                         .at("/header/kid")
-                        .asText());
+                        .asString());
     }
 
     @ParameterizedTest
@@ -90,7 +90,7 @@ class TokenCommandTest {
 
         assertEquals(
                 algorithm,
-                inspect(0, "--config", config, token).at("/header/alg").asText());
+                inspect(0, "--config", config, token).at("/header/alg").asString());
     }
 
     @Test
@@ -107,12 +107,12 @@ class TokenCommandTest {
                 "signature",
                 inspect(1, "--secret-file", file("other", "t"), token)
                         .path("cause")
-                        .asText());
+                        .asString());
         assertTrue(inspect(1, "--secret-file", secret, expired)
                 .path("message")
-                .asText()
+                .asString()
                 .contains("2023-11-14T22:13:20Z"));
-        assertEquals("malformed", inspect(1, "nonsense").path("cause").asText());
+        assertEquals("malformed", inspect(1, "nonsense").path("cause").asString());
     }
 
     @Test
@@ -120,7 +120,7 @@ class TokenCommandTest {
         String secret = file("secret", "s");
         String token = create("--secret-file", secret, "--claims", "{\"sub\":\"a\\u001b[2J\\u009b\"}");
 
-        assertEquals("unverified", inspect(0, token).path("result").asText());
+        assertEquals("unverified", inspect(0, token).path("result").asString());
         String shown = run("inspect", "--secret-file", secret, token).out();
         assertFalse(shown.contains("\u001b") || shown.contains("\u009b"), shown);
     }

@@ -1,11 +1,12 @@
 package dev.skein.server.access.jwt;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import java.io.IOException;
 import java.text.ParseException;
 import java.util.Map;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Parses the JSON objects of tokens and key sets. */
 public final class JoseJson {
@@ -33,9 +34,9 @@ public final class JoseJson {
     }
 
     private static boolean isTooDeep(String text) {
-        try (JsonParser parser = JSON.createParser(text)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
             while (parser.nextToken() != null) {
-                if (parser.getParsingContext().getNestingDepth() > DEPTH_MAX) {
+                if (parser.streamReadContext().getNestingDepth() > DEPTH_MAX) {
                     return true;
                 }
             }

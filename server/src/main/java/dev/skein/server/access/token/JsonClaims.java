@@ -1,11 +1,11 @@
 package dev.skein.server.access.token;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import java.util.Base64;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** Claims that hold values of applications. */
 final class JsonClaims {
@@ -36,7 +36,7 @@ final class JsonClaims {
         Object value = claims.get(json);
         try {
             return value == null ? ByteString.EMPTY : ByteString.copyFrom(JSON.writeValueAsBytes(value));
-        } catch (JsonProcessingException tooDeep) {
+        } catch (JacksonException tooDeep) {
             throw malformed(json, "a JSON value");
         }
     }

@@ -2,8 +2,6 @@ package dev.skein.server.consumer.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -29,6 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The content of one request. Its messages and gaps have the fields that {@code skein consume --json} prints.
@@ -89,13 +90,14 @@ final class Batch {
                 .max()
                 .orElse(nowMillis);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), bytes)) {
             json.writeStartObject();
-            json.writeStringField("type", "skein.messages");
-            json.writeStringField("timestamp", Instant.ofEpochMilli(timeMillis).toString());
-            json.writeObjectFieldStart("data");
-            json.writeStringField("group", group);
-            json.writeArrayFieldStart("messages");
+            json.writeStringProperty("type", "skein.messages");
+            json.writeStringProperty(
+                    "timestamp", Instant.ofEpochMilli(timeMillis).toString());
+            json.writeObjectPropertyStart("data");
+            json.writeStringProperty("group", group);
+            json.writeArrayPropertyStart("messages");
             for (int i = 0; i < items.size(); i++) {
                 writeItem(json, ids.get(i), items.get(i));
             }
@@ -111,11 +113,11 @@ final class Batch {
     private static void writeItem(JsonGenerator json, String id, Leased item) throws IOException {
         Delivery delivery = item.delivery();
         json.writeStartObject();
-        json.writeStringField("type", delivery.hasMessage() ? "message" : "gap");
-        json.writeStringField("id", id);
-        json.writeStringField("channel", delivery.getChannel());
-        json.writeNumberField("epoch", item.epoch());
-        json.writeStringField("epochString", Long.toUnsignedString(item.epoch()));
+        json.writeStringProperty("type", delivery.hasMessage() ? "message" : "gap");
+        json.writeStringProperty("id", id);
+        json.writeStringProperty("channel", delivery.getChannel());
+        json.writeNumberProperty("epoch", item.epoch());
+        json.writeStringProperty("epochString", Long.toUnsignedString(item.epoch()));
         if (delivery.hasMessage()) {
             writeMessage(json, delivery.getMessage());
         } else {
@@ -126,12 +128,13 @@ final class Batch {
 
     private static void writeMessage(JsonGenerator json, StoredMessage message) throws IOException {
         MessageBody body = message.getBody();
-        json.writeNumberField("serial", message.getSerial());
-        json.writeNumberField("shardSerial", message.getShardSerial());
-        json.writeStringField("time", Instant.ofEpochMilli(message.getTimeMs()).toString());
-        json.writeStringField("messageId", body.getMessageId().isEmpty() ? null : body.getMessageId());
+        json.writeNumberProperty("serial", message.getSerial());
+        json.writeNumberProperty("shardSerial", message.getShardSerial());
+        json.writeStringProperty(
+                "time", Instant.ofEpochMilli(message.getTimeMs()).toString());
+        json.writeStringProperty("messageId", body.getMessageId().isEmpty() ? null : body.getMessageId());
         if (!body.getKey().isEmpty()) {
-            json.writeStringField("key", body.getKey());
+            json.writeStringProperty("key", body.getKey());
         }
         Optional<ClientInfo> author = Authors.of(body);
         if (author.isPresent()) {
@@ -145,11 +148,11 @@ final class Batch {
     }
 
     private static void writeChange(JsonGenerator json, Change change) throws IOException {
-        json.writeObjectFieldStart("change");
-        json.writeStringField("kind", ChangeKinds.word(change.getKind()));
-        json.writeNumberField("target", change.getTarget());
-        json.writeStringField("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
-        json.writeBooleanField("moderator", change.getModerator());
+        json.writeObjectPropertyStart("change");
+        json.writeStringProperty("kind", ChangeKinds.word(change.getKind()));
+        json.writeNumberProperty("target", change.getTarget());
+        json.writeStringProperty("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
+        json.writeBooleanProperty("moderator", change.getModerator());
         if (change.hasRoom()) {
             writeRoomChange(json, change.getRoom());
         }
@@ -158,36 +161,36 @@ final class Batch {
 
     /** With the gateway's names. */
     private static void writeRoomChange(JsonGenerator json, RoomChange change) throws IOException {
-        json.writeObjectFieldStart("room");
-        json.writeStringField("action", RoomChanges.word(change.getAction()));
+        json.writeObjectPropertyStart("room");
+        json.writeStringProperty("action", RoomChanges.word(change.getAction()));
         if (!change.getUser().isEmpty()) {
-            json.writeStringField("user", change.getUser());
+            json.writeStringProperty("user", change.getUser());
         }
         if (RoomChanges.isKnown(change.getRole())) {
-            json.writeStringField("role", RoomChanges.word(change.getRole()));
+            json.writeStringProperty("role", RoomChanges.word(change.getRole()));
         }
         if (change.getMuteMs() != 0) {
-            json.writeNumberField("mute_ms", change.getMuteMs());
+            json.writeNumberProperty("mute_ms", change.getMuteMs());
         }
         if (change.hasOpen()) {
-            json.writeBooleanField("open", change.getOpen());
+            json.writeBooleanProperty("open", change.getOpen());
         }
         if (change.hasHideHistory()) {
-            json.writeBooleanField("hide_history", change.getHideHistory());
+            json.writeBooleanProperty("hide_history", change.getHideHistory());
         }
         if (!change.getDescription().isEmpty()) {
-            json.writeFieldName("description");
+            json.writeName("description");
             json.writeRawValue(change.getDescription());
         }
         json.writeEndObject();
     }
 
     private static void writeAuthor(JsonGenerator json, ClientInfo author) throws IOException {
-        json.writeObjectFieldStart("author");
-        json.writeStringField("user", author.getUser());
-        json.writeStringField("client", author.getClient());
-        json.writeStringField("info", text(author.getConnInfo()));
-        json.writeStringField("channelInfo", text(author.getChanInfo()));
+        json.writeObjectPropertyStart("author");
+        json.writeStringProperty("user", author.getUser());
+        json.writeStringProperty("client", author.getClient());
+        json.writeStringProperty("info", text(author.getConnInfo()));
+        json.writeStringProperty("channelInfo", text(author.getChanInfo()));
         json.writeEndObject();
     }
 
@@ -199,18 +202,18 @@ final class Batch {
     private static void writeHeaders(JsonGenerator json, List<Header> headers) throws IOException {
         Map<String, ByteString> byKey = new LinkedHashMap<>();
         headers.forEach(header -> byKey.put(header.getKey(), header.getValue()));
-        json.writeObjectFieldStart("headers");
+        json.writeObjectPropertyStart("headers");
         for (Map.Entry<String, ByteString> header : byKey.entrySet()) {
-            json.writeStringField(header.getKey(), text(header.getValue()));
+            json.writeStringProperty(header.getKey(), text(header.getValue()));
         }
         json.writeEndObject();
         if (byKey.size() == headers.size() && byKey.values().stream().allMatch(ByteString::isValidUtf8)) {
             return;
         }
-        json.writeArrayFieldStart("headerList");
+        json.writeArrayPropertyStart("headerList");
         for (Header header : headers) {
             json.writeStartObject();
-            json.writeStringField("key", header.getKey());
+            json.writeStringProperty("key", header.getKey());
             writeBytes(json, header.getValue());
             json.writeEndObject();
         }
@@ -219,16 +222,16 @@ final class Batch {
 
     private static void writeBytes(JsonGenerator json, ByteString bytes) throws IOException {
         if (bytes.isValidUtf8()) {
-            json.writeStringField("text", bytes.toStringUtf8());
+            json.writeStringProperty("text", bytes.toStringUtf8());
         } else {
-            json.writeNullField("text");
-            json.writeStringField("base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+            json.writeNullProperty("text");
+            json.writeStringProperty("base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
         }
     }
 
     private static void writeGap(JsonGenerator json, GroupGap gap) throws IOException {
-        json.writeNumberField("firstSerial", gap.getFirstSerial());
-        json.writeNumberField("lastSerial", gap.getLastSerial());
-        json.writeStringField("cause", gap.getCause().name().replace("GAP_CAUSE_", ""));
+        json.writeNumberProperty("firstSerial", gap.getFirstSerial());
+        json.writeNumberProperty("lastSerial", gap.getLastSerial());
+        json.writeStringProperty("cause", gap.getCause().name().replace("GAP_CAUSE_", ""));
     }
 }

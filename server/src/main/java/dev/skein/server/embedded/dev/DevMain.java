@@ -1,7 +1,5 @@
 package dev.skein.server.embedded.dev;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import dev.skein.core.Checks;
@@ -33,6 +31,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** {@code skein dev}: one node on loopback, without a configuration file. */
 @Command(

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.api;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import dev.skein.server.gateway.api.ApiCommands.Command;
@@ -18,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The body of {@code POST /api/batch}. Each command is an object with one field, which is named like any method of the
@@ -79,7 +79,7 @@ record ApiBatch(List<Command> commands, boolean parallel) {
 
     /** Moves to the value of the object's next field that is not null; false at the object's end. */
     private static boolean nextField(JsonParser parser) throws IOException {
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             if (parser.nextToken() != JsonToken.VALUE_NULL) {
                 return true;
             }

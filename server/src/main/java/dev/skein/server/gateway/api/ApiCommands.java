@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.api;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
@@ -15,6 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses the body of {@code POST /api}: one or more JSON objects, each with {@code method}, {@code params} and an
@@ -79,7 +79,7 @@ public final class ApiCommands {
         long id = 0;
         String method = NUMBERED.get(0);
         ByteString params = NO_PARAMS;
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName().toLowerCase(Locale.ROOT);
             if (parser.nextToken() == JsonToken.VALUE_NULL) {
                 continue;
@@ -114,7 +114,7 @@ public final class ApiCommands {
 
     private static String method(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.VALUE_STRING) {
-            return parser.getText().toLowerCase(Locale.ROOT);
+            return parser.getString().toLowerCase(Locale.ROOT);
         }
         if (parser.currentToken() != JsonToken.VALUE_NUMBER_INT) {
             throw new IOException("method: a value of the wrong type (expected: a name such as \"publish\")");

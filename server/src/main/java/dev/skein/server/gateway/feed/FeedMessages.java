@@ -2,8 +2,6 @@ package dev.skein.server.gateway.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import dev.skein.proto.client.v1.MessageBody;
@@ -17,6 +15,9 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** A message as JSON for {@code /poll} and {@code /events}, with its author and its change. */
 final class FeedMessages {
@@ -27,7 +28,7 @@ final class FeedMessages {
 
     static String text(TailMessage message, long epoch) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
+        try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             write(out, message, epoch);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -39,25 +40,25 @@ final class FeedMessages {
         Publication publication = Publications.carried(Publications.of(message, epoch), Codecs.JSON);
         byte[] data = publication.getData().toByteArray();
         out.writeStartObject();
-        out.writeNumberField("offset", message.serial());
-        out.writeNumberField("time", message.timeMillis());
+        out.writeNumberProperty("offset", message.serial());
+        out.writeNumberProperty("time", message.timeMillis());
         if (Codecs.JSON.carries(data)) {
-            out.writeFieldName("data");
+            out.writeName("data");
             out.writeRawValue(publication.getData().toStringUtf8());
         } else {
-            out.writeBinaryField("b64data", data);
+            out.writeBinaryProperty("b64data", data);
         }
         if (publication.hasInfo()) {
-            out.writeFieldName("info");
+            out.writeName("info");
             writeValue(out, publication.getInfo());
         }
         MessageBody body = message.stored().getBody();
         if (body.hasChange()) {
-            out.writeFieldName("change");
+            out.writeName("change");
             writeValue(out, ApiChanges.written(body.getChange()));
         }
         if (!publication.getKey().isEmpty()) {
-            out.writeStringField("key", publication.getKey());
+            out.writeStringProperty("key", publication.getKey());
         }
         writeTags(
                 out, Maps.filterKeys(publication.getTagsMap(), tag -> !tag.startsWith(PublishCheck.RESERVED_HEADERS)));
@@ -70,9 +71,9 @@ final class FeedMessages {
 
     private static void writeTags(JsonGenerator out, Map<String, String> tags) throws IOException {
         if (!tags.isEmpty()) {
-            out.writeObjectFieldStart("tags");
+            out.writeObjectPropertyStart("tags");
             for (Map.Entry<String, String> tag : tags.entrySet()) {
-                out.writeStringField(tag.getKey(), tag.getValue());
+                out.writeStringProperty(tag.getKey(), tag.getValue());
             }
             out.writeEndObject();
         }

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.feed;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.error.v1.Error;
@@ -18,6 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * One answer of long polling: what comes first after a position, or the same position when nothing came in time. An object: {@code position} to
@@ -83,7 +84,7 @@ final class PollSink implements Feed.Sink {
     public void messages(long epoch, List<TailMessage> messages) {
         position = new FeedPosition(epoch, messages.get(messages.size() - 1).serial());
         answer(out -> {
-            out.writeArrayFieldStart("messages");
+            out.writeArrayPropertyStart("messages");
             for (TailMessage each : messages) {
                 FeedMessages.write(out, each, epoch);
             }
@@ -95,10 +96,10 @@ final class PollSink implements Feed.Sink {
     public void gap(long epoch, long first, long last, GapCause cause) {
         position = new FeedPosition(epoch, last);
         answer(out -> {
-            out.writeObjectFieldStart("gap");
-            out.writeNumberField("first", first);
-            out.writeNumberField("last", last);
-            out.writeStringField("cause", Publications.word(cause));
+            out.writeObjectPropertyStart("gap");
+            out.writeNumberProperty("first", first);
+            out.writeNumberProperty("last", last);
+            out.writeStringProperty("cause", Publications.word(cause));
             out.writeEndObject();
         });
     }
@@ -145,11 +146,11 @@ final class PollSink implements Feed.Sink {
         }
         answered = true;
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
+        try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             out.writeStartObject();
-            out.writeStringField("position", position.toString());
+            out.writeStringProperty("position", position.toString());
             if (reset) {
-                out.writeBooleanField("reset", true);
+                out.writeBooleanProperty("reset", true);
             }
             fields.write(out);
             out.writeEndObject();

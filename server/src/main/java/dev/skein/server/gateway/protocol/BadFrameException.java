@@ -1,7 +1,7 @@
 package dev.skein.server.gateway.protocol;
 
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import dev.skein.server.runtime.JsonText;
+import tools.jackson.core.exc.StreamConstraintsException;
 
 /** A frame that isn't one. */
 public final class BadFrameException extends Exception {

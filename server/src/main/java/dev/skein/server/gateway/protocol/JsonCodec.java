@@ -1,9 +1,5 @@
 package dev.skein.server.gateway.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.skein.proto.edge.v1.Command;
@@ -16,6 +12,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** JSON, one message a line. Payloads are JSON values and pass byte for byte. */
 public final class JsonCodec implements Codec {
@@ -66,9 +67,9 @@ public final class JsonCodec implements Codec {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new BadFrameException("not a JSON object");
             }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
-                String text = parser.nextTextValue();
+                String text = parser.nextStringValue();
                 if (text == null) {
                     parser.skipChildren();
                 } else if (name.equals("session")) {
@@ -135,7 +136,7 @@ public final class JsonCodec implements Codec {
 
     private ByteString quoted(ByteString text) {
         ByteString.Output bytes = ByteString.newOutput();
-        try (JsonGenerator out = factory.createGenerator(bytes)) {
+        try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), bytes)) {
             out.writeString(text.toStringUtf8());
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

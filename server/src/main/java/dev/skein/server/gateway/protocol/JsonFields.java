@@ -1,9 +1,5 @@
 package dev.skein.server.gateway.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -31,6 +27,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The protocol's messages as JSON objects: fields by their names, bytes as the JSON values that they are, whole numbers of any size as
@@ -74,7 +75,7 @@ public final class JsonFields {
 
     static byte[] bytes(Message message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
             write(out, message);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -92,7 +93,7 @@ public final class JsonFields {
      * @param text what the parser reads
      */
     static void read(JsonParser parser, byte[] text, Message.Builder into, Names names) throws IOException {
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
             JsonToken value = parser.nextToken();
             FieldDescriptor field = names.find(into, name, value);
@@ -117,7 +118,7 @@ public final class JsonFields {
         require(parser.currentToken() == JsonToken.START_OBJECT, field);
         FieldDescriptor keys = field.getMessageType().findFieldByNumber(1);
         FieldDescriptor values = field.getMessageType().findFieldByNumber(2);
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             Message.Builder entry = into.newBuilderForField(field);
             entry.setField(keys, wellFormed(parser.currentName(), field));
             parser.nextToken();
@@ -146,7 +147,7 @@ public final class JsonFields {
         switch (field.getJavaType()) {
             case STRING -> {
                 require(token == JsonToken.VALUE_STRING, field);
-                return wellFormed(parser.getText(), field);
+                return wellFormed(parser.getString(), field);
             }
             case BOOLEAN -> {
                 require(token.isBoolean(), field);
@@ -180,7 +181,7 @@ public final class JsonFields {
         out.writeStartObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (isWritten(message, field)) {
-                out.writeFieldName(field.getName());
+                out.writeName(field.getName());
                 writeField(out, message, field);
             }
         }
@@ -200,7 +201,7 @@ public final class JsonFields {
             FieldDescriptor values = field.getMessageType().findFieldByNumber(2);
             for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
                 Message entry = (Message) message.getRepeatedField(field, i);
-                out.writeFieldName((String) entry.getField(keys));
+                out.writeName((String) entry.getField(keys));
                 writeValue(out, values, entry.getField(values));
             }
             out.writeEndObject();

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.GroupSpec;
@@ -34,6 +32,8 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A worker on a manual clock, without a network. {@code a1} stands for serial 1 of the channel {@code a}. */
 class WebhookWorkerTest {
@@ -440,7 +440,7 @@ class WebhookWorkerTest {
             try {
                 for (JsonNode message :
                         new ObjectMapper().readTree(request.body()).at("/data/messages")) {
-                    names.add(message.get("channel").asText().replace("chat:", "") + message.get("serial"));
+                    names.add(message.get("channel").asString().replace("chat:", "") + message.get("serial"));
                 }
             } catch (IOException malformed) {
                 throw new UncheckedIOException(malformed);

@@ -2,8 +2,6 @@ package dev.skein.server.gateway.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.proto.admin.v1.BalancerState;
 import dev.skein.proto.admin.v1.BalancerStatus;
 import dev.skein.proto.admin.v1.MovePhase;
@@ -14,6 +12,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class DocumentTest {
 
@@ -37,11 +37,11 @@ class DocumentTest {
                                 .addAllMoves(Collections.nCopies(256, move))))
                 .get("balancer");
 
-        assertEquals("moving", balancer.get("state").asText());
+        assertEquals("moving", balancer.get("state").asString());
         assertEquals(300, balancer.get("running").asInt());
         assertEquals(32, balancer.get("moves").size());
-        assertEquals("chat/3", balancer.at("/moves/0/shard").asText());
-        assertEquals("copying", balancer.at("/moves/0/phase").asText());
+        assertEquals("chat/3", balancer.at("/moves/0/shard").asString());
+        assertEquals("copying", balancer.at("/moves/0/phase").asString());
     }
 
     private static String health(String storage, String gateway) {
@@ -50,7 +50,7 @@ class DocumentTest {
                         .addNodes(node.setNode("a").setState(storage).build())
                         .addNodes(node.setNode("g").setState(gateway).setGateway(true)))
                 .at("/regions/0/health")
-                .asText();
+                .asString();
     }
 
     private static JsonNode written(StatusResponse.Builder builder) {

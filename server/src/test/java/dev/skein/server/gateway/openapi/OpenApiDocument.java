@@ -3,9 +3,6 @@ package dev.skein.server.gateway.openapi;
 import static dev.skein.server.gateway.openapi.ProtoSchemas.reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the OpenAPI description from its template, the methods that {@code EdgeApi} registers, and the protos. */
 final class OpenApiDocument {
@@ -69,7 +69,7 @@ final class OpenApiDocument {
             document.withObject("/components/schemas/ApiCommand/properties").set(name, reference(requests.get(name)));
             if (methods.get(name).has("result")) {
                 document.withObject("/components/schemas/BatchReply/properties")
-                        .set(name, reference(methods.get(name).get("result").asText()));
+                        .set(name, reference(methods.get(name).get("result").asString()));
             }
         }
         document.set("paths", paths.setAll(document.withObject("/paths")));
@@ -85,7 +85,7 @@ final class OpenApiDocument {
         ObjectNode reply = ProtoSchemas.type("object");
         if (method.has("result")) {
             reply.withObject("/properties")
-                    .set("result", reference(method.get("result").asText()));
+                    .set("result", reference(method.get("result").asString()));
         }
         reply.withObject("/properties").set("error", reference("Error"));
         ObjectNode responses = operation.putObject("responses");
@@ -100,7 +100,7 @@ final class OpenApiDocument {
     }
 
     private static void addSchemas(ObjectNode schemas, JsonNode referrer) throws IOException {
-        for (String target : referrer.findValuesAsText("$ref")) {
+        for (String target : referrer.findValuesAsString("$ref")) {
             String name = target.replace(ProtoSchemas.PREFIX, "");
             if (target.startsWith(ProtoSchemas.PREFIX) && !schemas.has(name)) {
                 schemas.set(name, ProtoSchemas.of(name));

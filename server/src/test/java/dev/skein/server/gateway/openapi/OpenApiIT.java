@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Validates a node's responses against the OpenAPI description. A field that is not described is an error. */
 class OpenApiIT {
@@ -84,7 +84,7 @@ class OpenApiIT {
     @Test
     void messagesAndChangesAreReadAsDescribed() throws Exception {
         String poll = "/poll?channel=chat:room";
-        String position = call("get", poll, "").get("position").asText();
+        String position = call("get", poll, "").get("position").asString();
         for (String fields : new String[] {
             "'data':1",
             "'b64data':'/w=='",
@@ -94,7 +94,7 @@ class OpenApiIT {
             publish("{'channel':'chat:room','user':'alice'," + fields + "}");
             JsonNode polled = call("get", poll + "&after=" + position, "");
             assertTrue(polled.has("messages"), polled::toString);
-            position = polled.get("position").asText();
+            position = polled.get("position").asString();
         }
         assertTrue(
                 call("post", "/api/folded_history", "{'channel':'chat:room'}").has("result"));

@@ -36,7 +36,7 @@ class OpenApiReferenceTest {
         Set<String> served = literals(GATEWAY, "\"(/(?!console)[a-z][\\w/.-]*)\"");
         served.add("/api/batch");
         Set<String> described = new TreeSet<>();
-        OpenApiDocument.read(TEMPLATE).get("paths").fieldNames().forEachRemaining(described::add);
+        OpenApiDocument.read(TEMPLATE).get("paths").propertyNames().forEach(described::add);
         assertEquals(served, described, "the paths in " + TEMPLATE);
     }
 
@@ -46,9 +46,9 @@ class OpenApiReferenceTest {
         Set<String> described = new TreeSet<>();
         OpenApiDocument.forEachObjectSchema(
                 OpenApiDocument.read(TEMPLATE).at("/components/schemas/Poll"),
-                schema -> schema.get("properties").fieldNames().forEachRemaining(described::add));
+                schema -> schema.get("properties").propertyNames().forEach(described::add));
         assertEquals(
-                literals(GATEWAY.resolve("feed"), "write\\w*Field\\w*\\(\\s*\"(\\w+)\""),
+                literals(GATEWAY.resolve("feed"), "write\\w*Property\\w*\\(\\s*\"(\\w+)\""),
                 described,
                 "the fields of Poll in " + TEMPLATE);
     }

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.openapi;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.skein.proto.admin.v1.EraseUserRequest;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON schemas of proto messages, in the gateway's mapping ({@code JsonFields}), which is not protobuf's own. */
 final class ProtoSchemas {

@@ -4,7 +4,6 @@ import static dev.skein.benchmarks.age.Finding.mebibytes;
 import static dev.skein.benchmarks.age.Finding.secondsSince;
 import static dev.skein.benchmarks.age.Finding.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.benchmarks.age.Finding.Verdict;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Waiting;
@@ -24,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Wipes the farthest node of a filled cluster and lets it catch up over the WAN, with its link cut twice. */
 final class WipedReplica {
@@ -152,7 +152,7 @@ final class WipedReplica {
     private long received() throws IOException {
         long bytes = 0;
         for (JsonNode path : wan.paths().path("paths")) {
-            bytes += path.path("to").asText().equals(node.id())
+            bytes += path.path("to").asString().equals(node.id())
                     ? path.path("bytes").asLong()
                     : 0;
         }

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.system.SkeinTarget;
 import java.io.BufferedReader;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import tools.jackson.databind.ObjectMapper;
 
 /** Viewers in as many processes as the limit of descriptors needs. They end with this process. Used by one thread. */
 public final class Audience implements AutoCloseable {

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.benchmarks.sockets.EdgeDialer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A {@link Fleet} as a process. It reads an {@link AudiencePlan} and then commands, a line each, and answers each

@@ -1,7 +1,7 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.benchmarks.measure.LatencyRecorder;
+import tools.jackson.databind.JsonNode;
 
 /** What the viewers of one process have seen. Owned by the event loop. */
 final class Counts {

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.benchmarks.sockets.EdgeDialer;
 import dev.skein.benchmarks.sockets.JsonSocket;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /** One user who repeats a call as fast as the gateway responds, on many connections, and ignores every refusal. */
 public final class LoopingUser implements AutoCloseable {

@@ -1,9 +1,9 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Keeps one room open for one viewer, with the requests that {@code openRoom} of client-js makes. */
 final class OpenRoom {
@@ -40,7 +40,7 @@ final class OpenRoom {
         if (epoch.isEmpty()) {
             viewer.read(request(",\"limit\":" + Transcript.PAGE + ",\"local\":true"), page -> {
                 transcript.replace(page);
-                epoch = page.path("epoch").asText();
+                epoch = page.path("epoch").asString();
                 offset = page.path("offset").asLong();
                 subscribe();
             });

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.client.FoldedMessage;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /** The newest messages that one viewer has of one room, with a hash in place of each text. Owned by the event loop. */
 public final class Transcript {
@@ -70,7 +70,8 @@ public final class Transcript {
                     new Row(message.path("data").toString(), page.path("offset").asLong());
             message.path("reactions")
                     .forEach(total -> row.set(
-                            total.path("reaction").asText(), total.path("count").asLong()));
+                            total.path("reaction").asString(),
+                            total.path("count").asLong()));
             rows.put(message.path("offset").asLong(), row);
         }
     }
@@ -80,7 +81,7 @@ public final class Transcript {
         long serial = publication.path("offset").asLong();
         JsonNode tags = publication.path("tags");
         long target = tags.path("skein-edge-target").asLong();
-        String kind = tags.path("skein-edge-change").asText();
+        String kind = tags.path("skein-edge-change").asString();
         Row row = rows.get(target);
         if (kind.isEmpty()) {
             rows.putIfAbsent(serial, new Row(publication.path("data").toString(), serial));
@@ -93,7 +94,7 @@ public final class Transcript {
             row.text = publication.path("data").toString().hashCode();
         } else if (row != null && kind.equals("react") && serial > row.counted) {
             row.counted = serial;
-            row.reactions.merge(tags.path("skein-edge-reaction").asText(), 1L, Long::sum);
+            row.reactions.merge(tags.path("skein-edge-reaction").asString(), 1L, Long::sum);
         }
     }
 

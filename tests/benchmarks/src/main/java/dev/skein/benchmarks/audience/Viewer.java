@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.audience;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.benchmarks.sockets.JsonSocket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** One user with a WebSocket, who reconnects and retries as a browser does. Owned by the event loop. */
 final class Viewer implements JsonSocket.Listener {
@@ -166,7 +166,7 @@ final class Viewer implements JsonSocket.Listener {
 
     @Override
     public void pushed(JsonNode push) {
-        OpenRoom room = rooms.get(push.path("channel").asText());
+        OpenRoom room = rooms.get(push.path("channel").asString());
         if (room != null) {
             room.pushed(push);
         }

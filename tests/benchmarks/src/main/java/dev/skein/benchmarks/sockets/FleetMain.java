@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.sockets;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import tools.jackson.databind.ObjectMapper;
 
 /** Clients with a WebSocket each, as a process of its own. For each line it is sent it answers one: a {@link FleetReport} in JSON. */
 public final class FleetMain {

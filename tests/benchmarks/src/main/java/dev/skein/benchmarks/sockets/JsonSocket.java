@@ -1,8 +1,5 @@
 package dev.skein.benchmarks.sockets;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.netty.buffer.ByteBufUtil;
@@ -18,6 +15,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /** A signed-in WebSocket to a gateway that speaks JSON, as client-js does. Runs on its connection's event loop. */
 public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame> {

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.system;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.TimeSource;
 import dev.skein.local.wan.Cut;
 import dev.skein.local.wan.PathSettings;
@@ -10,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.ObjectMapper;
 
 /** The WAN emulator with exact distances: pure delay, no jitter and no loss, so that what is measured is the system and not chance. */
 final class DistancesMain {

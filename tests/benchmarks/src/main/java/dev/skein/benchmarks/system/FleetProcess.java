@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.system;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.sockets.FleetMain;
 import dev.skein.benchmarks.sockets.FleetReport;
@@ -12,6 +11,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * {@link dev.skein.benchmarks.sockets.EdgeFleet} in a process of its own, so that neither its collector nor its turn on a core delays what is measured beside it. It gives way to

@@ -1,8 +1,5 @@
 package dev.skein.benchmarks.system;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.harness.Waiting;
@@ -26,6 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Gateway-only nodes as processes, behind a round-robin load balancer that follows their readiness. Used by one thread,

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.system;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** A started cluster with several nodes per region, and the emulator that counts what crosses between regions. */
 public final class RunningWan implements RunningTarget {
@@ -69,8 +69,8 @@ public final class RunningWan implements RunningTarget {
         long bytes = 0;
         long packets = 0;
         for (JsonNode path : paths) {
-            String from = regionOfNode.get(path.get("from").asText());
-            String to = regionOfNode.get(path.get("to").asText());
+            String from = regionOfNode.get(path.get("from").asString());
+            String to = regionOfNode.get(path.get("to").asString());
             if (from != null && to != null && !from.equals(to)) {
                 bytes += path.get("bytes").asLong();
                 packets += path.get("packets").asLong();

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class ReportTest {
 
@@ -140,7 +140,7 @@ class ReportTest {
             assertTrue(row.has(name), name);
         }
         assertTrue(row.get("msgsPerSec").isNull());
-        assertEquals("not installed", row.get("note").asText());
+        assertEquals("not installed", row.get("note").asString());
     }
 
     @Test

@@ -2,12 +2,12 @@ package dev.skein.benchmarks.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.wan.PathReport;
 import dev.skein.local.wan.PathSettings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class RunningWanTest {
 

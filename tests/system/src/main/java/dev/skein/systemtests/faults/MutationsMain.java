@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.FileTree;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.Runs;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The command behind {@code scripts/mutations}. Exit codes: 0 every mutation was caught by its checker, 1 one survived, 2 usage.

@@ -1,7 +1,5 @@
 package dev.skein.systemtests.model;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.Checks;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.Runs;
@@ -17,6 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The command behind {@code scripts/model}. */
 @Command(

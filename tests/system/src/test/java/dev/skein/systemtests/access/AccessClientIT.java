@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.Closed;
 import dev.skein.client.ConnectionEvent;
@@ -59,6 +57,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class AccessClientIT {
 
@@ -175,7 +175,7 @@ class AccessClientIT {
             client.onConnection(events::add);
             publish(client, "revoked");
             JsonNode revoked = cli("keys", "revoke", key.key().id());
-            assertEquals(key.key().id(), revoked.path("revoked").textValue());
+            assertEquals(key.key().id(), revoked.path("revoked").stringValue());
             eventually(() -> assertTrue(
                     events.stream()
                             .anyMatch(event -> event instanceof ConnectionEvent.Disconnected lost
@@ -211,16 +211,16 @@ class AccessClientIT {
         JsonNode made = cli("keys", "create", "--allow", "publish,subscribe=default:cli.*", "--label", "cli");
         JsonNode listed = cli("keys", "list").path("keys");
 
-        String id = made.path("id").textValue();
+        String id = made.path("id").stringValue();
         JsonNode found = null;
         for (JsonNode each : listed) {
-            found = each.path("id").textValue().equals(id) ? each : found;
+            found = each.path("id").stringValue().equals(id) ? each : found;
         }
         assertEquals(
                 "default:cli.*",
-                found.path("capabilities").path(0).path("channels").textValue());
-        assertFalse(listed.toString().contains(made.path("key").textValue().substring(17)));
-        try (SkeinClient client = client(Credential.apiKey(made.path("key").textValue()))) {
+                found.path("capabilities").path(0).path("channels").stringValue());
+        assertFalse(listed.toString().contains(made.path("key").stringValue().substring(17)));
+        try (SkeinClient client = client(Credential.apiKey(made.path("key").stringValue()))) {
             publish(client, "cli.1");
             assertEquals(Reason.PERMISSION_DENIED, failure(client.publish("cli", OutgoingMessage.of("x"))));
         }
@@ -259,7 +259,7 @@ class AccessClientIT {
     @Test
     void aJsonNamespaceRefusesOnlyThePublishesThatAreNotJson() {
         JsonNode created = cli("namespaces", "create", "web", "--shards", "1", "--payload", "json");
-        assertEquals("JSON", created.at("/namespaces/0/payload").asText(), created::toString);
+        assertEquals("JSON", created.at("/namespaces/0/payload").asString(), created::toString);
         try (SkeinClient root = client(Credential.apiKey(ROOT))) {
             eventually(() -> root.publish("web:ready", OutgoingMessage.of("{}")).join());
             var before = root.publish("web:room", OutgoingMessage.of("1"));
@@ -321,7 +321,7 @@ class AccessClientIT {
                         "/rooms/slowModeMs",
                         "/rooms/markerIntervalMs",
                         "/rooms/ephemeralInMemory")
-                .map(pointer -> namespace.at(pointer).asText())
+                .map(pointer -> namespace.at(pointer).asString())
                 .collect(Collectors.joining(" "));
     }
 
@@ -329,13 +329,13 @@ class AccessClientIT {
     void whatClientsOfTheEdgeMayDoIsSetByTheCommandLine() {
         JsonNode created = cli("namespaces", "create", "rooms", "--shards", "1", "--edge-publish", "SUBSCRIBERS")
                 .at("/namespaces/0/edge");
-        assertEquals("SUBSCRIBERS", created.path("publish").asText(), created::toString);
-        assertEquals("ANYONE", created.path("history").asText(), "nothing was said of it");
+        assertEquals("SUBSCRIBERS", created.path("publish").asString(), created::toString);
+        assertEquals("ANYONE", created.path("history").asString(), "nothing was said of it");
 
         JsonNode altered = cli("namespaces", "alter", "rooms", "--edge-history", "OFF", "--edge-user-limited", "true")
                 .at("/namespaces/0/edge");
-        assertEquals("SUBSCRIBERS", altered.path("publish").asText(), altered::toString);
-        assertEquals("OFF", altered.path("history").asText(), altered::toString);
+        assertEquals("SUBSCRIBERS", altered.path("publish").asString(), altered::toString);
+        assertEquals("OFF", altered.path("history").asString(), altered::toString);
         assertTrue(altered.path("userLimited").asBoolean(), altered::toString);
         try (SkeinClient root = client(Credential.apiKey(ROOT))) {
             EdgeOptions none = EdgeOptions.defaults();
@@ -393,7 +393,7 @@ class AccessClientIT {
                 say("channels", "default:listed-")
                         .out
                         .lines()
-                        .map(line -> json(new Said(line, "")).path("channel").asText())
+                        .map(line -> json(new Said(line, "")).path("channel").asString())
                         .collect(toSet()));
     }
 

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.cli.SkeinCli;
 import dev.skein.local.process.Ports;
 import dev.skein.server.config.SkeinConfig;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Permissions, confirmation and the audit log, through the command line and three nodes that control access. */
 class AdminActionsIT {
@@ -71,9 +71,9 @@ class AdminActionsIT {
 
         List<JsonNode> records = audit("b", "--target doomed");
         assertEquals(List.of("namespace.delete SUCCEEDED", "namespace.create SUCCEEDED"), summaries(records));
-        assertTrue(records.get(0).get("actor").asText().endsWith(id(deleter)), records::toString);
-        assertEquals("127.0.0.1", records.get(0).get("address").asText());
-        String actor = records.get(1).get("actor").asText();
+        assertTrue(records.get(0).get("actor").asString().endsWith(id(deleter)), records::toString);
+        assertEquals("127.0.0.1", records.get(0).get("address").asString());
+        String actor = records.get(1).get("actor").asString();
         assertEquals(
                 List.of("namespace.delete DENIED", "namespace.create SUCCEEDED"),
                 summaries(audit("c", "--actor " + actor)));
@@ -93,7 +93,7 @@ class AdminActionsIT {
         assertEquals(
                 List.of("key.create SUCCEEDED", "key.create FAILED", "key.create DENIED", "key.create DENIED"),
                 summaries(records));
-        assertEquals(id(moderator), records.get(0).get("target").asText());
+        assertEquals(id(moderator), records.get(0).get("target").asString());
         assertFalse(records.toString().contains(moderator.substring(moderator.indexOf('.') + 1)));
     }
 
@@ -107,7 +107,7 @@ class AdminActionsIT {
         List<JsonNode> records = audit("b", "--action node.drain");
         assertEquals(
                 Set.of("a"),
-                records.stream().map(record -> record.get("node").asText()).collect(Collectors.toSet()));
+                records.stream().map(record -> record.get("node").asString()).collect(Collectors.toSet()));
         for (int i = 1; i < records.size(); i++) {
             assertNotEquals(records.get(i - 1).get("result"), records.get(i).get("result"));
         }
@@ -150,7 +150,7 @@ class AdminActionsIT {
         return parse(skein("a", creator, 0, "keys create --json --allow " + allow))
                 .get(0)
                 .get("key")
-                .asText();
+                .asString();
     }
 
     private static String id(String key) {
@@ -163,8 +163,8 @@ class AdminActionsIT {
 
     private static List<String> summaries(List<JsonNode> records) {
         return records.stream()
-                .map(record -> record.get("action").asText() + " "
-                        + record.get("outcome").asText())
+                .map(record -> record.get("action").asString() + " "
+                        + record.get("outcome").asString())
                 .toList();
     }
 

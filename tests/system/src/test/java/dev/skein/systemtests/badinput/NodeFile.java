@@ -1,12 +1,12 @@
 package dev.skein.systemtests.badinput;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.local.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** A node's configuration file under way to being wrong: taken from a running node and changed. */
 final class NodeFile {
@@ -59,11 +59,11 @@ final class NodeFile {
     }
 
     String peer() {
-        return root.get("node").get("peer").textValue();
+        return root.get("node").get("peer").stringValue();
     }
 
     String client() {
-        return root.get("node").get("client").textValue();
+        return root.get("node").get("client").stringValue();
     }
 
     Path writeTo(Path file) throws IOException {

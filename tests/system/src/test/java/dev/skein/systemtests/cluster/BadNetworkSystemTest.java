@@ -238,7 +238,8 @@ class BadNetworkSystemTest {
                     .path("paths")
                     .valueStream()
                     .filter(path -> List.of(
-                                    path.path("from").asText(), path.path("to").asText())
+                                    path.path("from").asString(),
+                                    path.path("to").asString())
                             .contains(node))
                     .mapToLong(path -> path.path("bytes").asLong())
                     .sum();

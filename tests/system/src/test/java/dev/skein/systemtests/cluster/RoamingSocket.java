@@ -1,7 +1,5 @@
 package dev.skein.systemtests.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,6 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A client of the edge that follows one channel over a WebSocket. Told to connect anew, it takes the next address, as a load balancer would,
@@ -150,7 +150,7 @@ final class RoamingSocket implements AutoCloseable {
         private void subscribed(JsonNode result) {
             if (offset < 0) {
                 offset = result.path("offset").asLong();
-                epoch = result.path("epoch").asText();
+                epoch = result.path("epoch").asString();
             } else if (!result.path("recovered").asBoolean()) {
                 wrong.add("not recovered after " + offset + ": " + result);
             }

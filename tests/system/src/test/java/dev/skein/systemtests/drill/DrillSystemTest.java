@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.dist.SkeinMain;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +17,8 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The drill is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
@@ -39,12 +39,12 @@ class DrillSystemTest {
         for (String field : FIELDS.split(" ")) {
             assertTrue(report.has(field), field);
         }
-        assertEquals("HELD", report.get("result").asText());
+        assertEquals("HELD", report.get("result").asString());
         assertTrue(report.get("rate").asInt() > 0, report.toString());
         assertEquals(0, report.get("lost").asInt());
         assertTrue(report.get("acked").asInt() >= 800, report.toString());
         assertTrue(report.get("unknownResolved").asInt() > 0, report.toString());
-        assertEquals("us", report.at("/roundDetails/0/lostRegion").asText());
+        assertEquals("us", report.at("/roundDetails/0/lostRegion").asString());
         assertTrue(report.at("/publishGapMs/eu/samples").asInt() > 0, report.toString());
         DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
@@ -56,7 +56,7 @@ class DrillSystemTest {
         assertEquals(1, drillDefect("ack-before-commit", "--silence-ms=500"));
 
         assertTrue(broken().contains("G1 ACKED_NOT_LOST"), () -> broken().toString());
-        assertEquals("VIOLATED", report().get("result").asText());
+        assertEquals("VIOLATED", report().get("result").asString());
     }
 
     @Test
@@ -97,9 +97,9 @@ class DrillSystemTest {
         try {
             Set<String> broken = new TreeSet<>();
             for (JsonNode verdict : report().get("verdicts")) {
-                if (verdict.get("result").asText().equals("BROKEN")) {
-                    broken.add(verdict.get("guarantee").asText() + " "
-                            + verdict.get("promise").asText());
+                if (verdict.get("result").asString().equals("BROKEN")) {
+                    broken.add(verdict.get("guarantee").asString() + " "
+                            + verdict.get("promise").asString());
                 }
             }
             return broken;

@@ -2,12 +2,6 @@ package dev.skein.systemtests.edge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.collect.Lists;
 import dev.skein.client.Credential;
 import dev.skein.client.FoldedMessage;
@@ -34,6 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The example chat with its own node configuration, on three regions. */
 final class ChatExample implements AutoCloseable {
@@ -137,7 +137,7 @@ final class ChatExample implements AutoCloseable {
         StringBuilder line = new StringBuilder(
                 folded.serial() + " " + folded.message().author().orElseThrow().user() + " ");
         try (MappingIterator<JsonNode> parts = JSON.readValues(folded.text())) {
-            parts.forEachRemaining(part -> line.append(part.path("text").asText()));
+            parts.forEachRemaining(part -> line.append(part.path("text").asString()));
         }
         folded.reactions().forEach(total -> line.append(" " + total.reaction() + " " + total.count()));
         return line.toString();

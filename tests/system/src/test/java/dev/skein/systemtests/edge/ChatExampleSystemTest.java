@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.client.Change;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Users of the example chat, in Chromium. */
 @Timeout(400)
@@ -211,7 +211,7 @@ class ChatExampleSystemTest {
             assertEquals(
                     "bob is typing…",
                     ann.evaluate("document.querySelector('#typing').textContent")
-                            .asText());
+                            .asString());
         });
         ann.picture(Page.pictures().resolve("chat-desktop.png"), false);
         bob.click("#messages li:last-child .text").picture(Page.pictures().resolve("chat-phone.png"), false);
@@ -289,7 +289,7 @@ class ChatExampleSystemTest {
         ned.click("#direct").type("oda\n").await(text("#title", "@ oda")).type("Psst\n");
 
         oda.await(text("#rooms a", "@ ned1ned: Psst")).click("#rooms a").await("shows('ned Psst')");
-        String channel = "chat:" + oda.evaluate("location.hash.slice(1)").asText();
+        String channel = "chat:" + oda.evaluate("location.hash.slice(1)").asString();
         eventually(() -> assertEquals(
                 0, chat.operator.unread("oda", List.of(channel)).join().get(0).count()));
         oda.click("#mark-unread").await(text("#rooms .badge", "new"));
@@ -336,7 +336,7 @@ class ChatExampleSystemTest {
                 () -> assertLinesMatch(
                         List.of("region (" + regions + ")"),
                         List.of(page.evaluate("document.querySelector('#status').textContent")
-                                .asText())));
+                                .asString())));
     }
 
     private static List<String> textsOf(String user, List<String> lines) {
@@ -361,6 +361,9 @@ class ChatExampleSystemTest {
     }
 
     private static List<String> transcript(Page page) {
-        return page.evaluate("transcript()").valueStream().map(JsonNode::asText).toList();
+        return page.evaluate("transcript()")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.local.launch.PlaceName;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The example chat in Chromium, behind a proxy that refuses WebSockets and adds a path prefix, or a slow one. */
 @Timeout(400)
@@ -45,7 +45,7 @@ class ChatOnBadNetworksSystemTest {
 
             String status = ann.await("document.querySelector('#status').textContent.startsWith('region')")
                     .evaluate("document.querySelector('#status').textContent")
-                    .asText();
+                    .asString();
             chat.cluster.kill(PlaceName.region(status.substring("region ".length())));
             ann.type("during\n");
             bob.await("shows('ann during')").type("after\n");
@@ -112,7 +112,7 @@ class ChatOnBadNetworksSystemTest {
     private static List<String> texts(Page page) {
         return page.evaluate("transcript()")
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .map(line -> line.substring(line.indexOf(' ') + 1))
                 .toList();
     }

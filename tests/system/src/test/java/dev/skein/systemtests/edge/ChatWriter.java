@@ -2,7 +2,6 @@ package dev.skein.systemtests.edge;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.skein.core.testing.Eventually;
@@ -16,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /** Types numbered messages into the example chat on its own thread, edits some, and reacts to the other user's. */
 final class ChatWriter implements AutoCloseable {
@@ -52,7 +52,7 @@ final class ChatWriter implements AutoCloseable {
             page.type("m" + written.getAndIncrement() + "\n");
         }
         for (JsonNode line : page.evaluate("transcript()")) {
-            Matcher message = NUMBERED.matcher(line.asText());
+            Matcher message = NUMBERED.matcher(line.asString());
             if (message.matches() && handled.add(message.group(1))) {
                 boolean own = message.group(2).equals(user);
                 int number = Integer.parseInt(message.group(3));

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.client.HistoryPage;
@@ -42,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Installs client-js from {@code npm pack}, and runs it in Node.js and Chromium against three regions. */
 @Timeout(300)
@@ -253,14 +253,17 @@ class ClientJsSystemTest {
     private static void awaitRegion(Page page, String region) {
         eventually(
                 Duration.ofMinutes(2),
-                () -> assertEquals(region, page.evaluate("client.status.region").asText()));
+                () -> assertEquals(region, page.evaluate("client.status.region").asString()));
     }
 
     private static void assertTranscript(Page page, String channel, int messages) {
         page.await("client.pending().length === 0 && transcript.length >= " + messages);
         assertEquals(
                 stored(channel),
-                page.evaluate("transcript").valueStream().map(JsonNode::asText).toList());
+                page.evaluate("transcript")
+                        .valueStream()
+                        .map(JsonNode::asString)
+                        .toList());
         page.assertNoProblems();
     }
 

@@ -349,12 +349,12 @@ class ConsoleBrowsingSystemTest {
                             900,
                             "light")
                     .await(text("#headline", "Skein is running"));
-            String shown = page.evaluate("document.body.innerText").asText();
+            String shown = page.evaluate("document.body.innerText").asString();
             assertTrue(shown.contains("export SKEIN_ENDPOINTS=" + endpoint), shown);
             assertFalse(shown.contains("region"), shown);
             page.await(SNIPPETS_FIT).picture(PICTURES.resolve("development.png"), false);
             // At this width the lines are too long in any font.
-            Page.open(nodeJs, page.evaluate("location.href").asText(), 320, 700, "light")
+            Page.open(nodeJs, page.evaluate("location.href").asString(), 320, 700, "light")
                     .await(text("#headline", "Skein is running"))
                     .await(SNIPPETS_FIT);
             page.assertNoProblems();
@@ -386,9 +386,9 @@ class ConsoleBrowsingSystemTest {
         Page page = Page.open(nodeJs, console + "/chat", 1280, 900, "light").awaitFocus("#token");
         page.await(SNIPPETS_FIT).picture(PICTURES.resolve("chat-token.png"), false);
         String command = page.evaluate("document.querySelector('#token-command').innerText")
-                .asText();
+                .asString();
         String forDevelopment = page.evaluate("document.querySelector('#dev-token-command').innerText")
-                .asText();
+                .asString();
 
         page.type(outputOf(command.replace("console-chat", "another")))
                 .await("document.querySelector('#refused').innerText.includes('permission subscribe')")
@@ -567,7 +567,7 @@ class ConsoleBrowsingSystemTest {
 
     private static String payload(Page page, int serial) {
         return page.evaluate("document.querySelector('[data-serial=\"" + serial + "\"] .payload').textContent")
-                .asText();
+                .asString();
     }
 
     private static String text(String selector, String text) {

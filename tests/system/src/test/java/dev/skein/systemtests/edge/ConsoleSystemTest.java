@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
 import dev.skein.local.launch.ClusterPlan;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The console and the chat page in a browser, over a cluster of processes of which a region is lost. */
 @Timeout(240)
@@ -112,10 +112,10 @@ class ConsoleSystemTest {
         for (Page each : List.of(ann, bob)) {
             assertEquals(
                     "no gap, no duplicate",
-                    each.evaluate("document.querySelector('#order').innerText").asText());
+                    each.evaluate("document.querySelector('#order').innerText").asString());
             JsonNode serials = each.evaluate(
                     "[...document.querySelectorAll('[data-serial]')].map(each => each.dataset.serial).join()");
-            assertEquals("1,2,3,4,5,6,7,8,9,10,11,12,13", serials.asText());
+            assertEquals("1,2,3,4,5,6,7,8,9,10,11,12,13", serials.asString());
         }
 
         cluster.restore(PlaceName.region("us"));

@@ -2,9 +2,6 @@ package dev.skein.systemtests.edge;
 
 import static dev.skein.core.testing.Eventually.TIMEOUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.centrifugal.centrifuge.Client;
 import io.github.centrifugal.centrifuge.ClientInfo;
 import io.github.centrifugal.centrifuge.ConnectedEvent;
@@ -48,6 +45,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client of the Java SDK, in this process. */
 final class JavaSdkClient implements SdkClient {
@@ -115,7 +115,7 @@ final class JavaSdkClient implements SdkClient {
                 .withReverse(asked.path("reverse").asBoolean());
         if (asked.has("since")) {
             options.withSince(new StreamPosition(
-                    asked.at("/since/offset").asLong(), asked.at("/since/epoch").asText()));
+                    asked.at("/since/offset").asLong(), asked.at("/since/epoch").asString()));
         }
         return JavaSdkClient.<HistoryResult>ask(callback -> sdk.history(channel, options.build(), callback), page -> {
             ObjectNode result = JSON.createObjectNode().put("offset", page.getOffset());

@@ -1,8 +1,8 @@
 package dev.skein.systemtests.edge;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** A client of the JavaScript SDK, in the Node.js process that all of them share. */
 final class JsClient implements SdkClient {

@@ -2,9 +2,6 @@ package dev.skein.systemtests.edge;
 
 import static dev.skein.core.testing.Eventually.TIMEOUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -23,6 +20,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A Node.js process with clients of the JavaScript SDK, or with a browser, led by lines of JSON. One thread reads what the process says. */
 final class NodeJs implements AutoCloseable {

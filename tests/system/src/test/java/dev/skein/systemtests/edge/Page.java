@@ -2,10 +2,10 @@ package dev.skein.systemtests.edge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** A page in a headless Chromium, which all pages of a Node.js process share. */
 final class Page {
@@ -25,7 +25,7 @@ final class Page {
 
     /** Starts the browser; empty where none can be had. */
     static Optional<String> launch(NodeJs nodeJs) {
-        return Optional.ofNullable(new Page(nodeJs).ask("launch", Map.of()).textValue());
+        return Optional.ofNullable(new Page(nodeJs).ask("launch", Map.of()).stringValue());
     }
 
     /**
@@ -136,14 +136,14 @@ final class Page {
         if (answer.has("problem")) {
             String shown = action.equals("wait") ? text() : "";
             throw new AssertionError(
-                    action + " " + arguments + ": " + answer.get("problem").asText() + shown);
+                    action + " " + arguments + ": " + answer.get("problem").asString() + shown);
         }
         return answer.path("value");
     }
 
     private String text() {
         JsonNode answer = nodeJs.ask(number, "evaluate", Map.of("expression", "document.body.innerText"));
-        return "; the page shows: " + answer.path("value").asText();
+        return "; the page shows: " + answer.path("value").asString();
     }
 
     /** Pictures of pages, which nobody but people look at. */

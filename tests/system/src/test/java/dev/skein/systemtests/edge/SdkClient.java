@@ -1,7 +1,7 @@
 package dev.skein.systemtests.edge;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A client made with a published SDK. What happens to it comes as {@link #events()}, in the SDK's words: connecting, connected, disconnected,

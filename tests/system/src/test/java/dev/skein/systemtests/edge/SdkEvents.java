@@ -3,12 +3,12 @@ package dev.skein.systemtests.edge;
 import static dev.skein.core.testing.Eventually.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** What an SDK told about one client. Filled by the SDK's threads, read by the test's; waiting is bounded. */
 final class SdkEvents {
@@ -31,7 +31,7 @@ final class SdkEvents {
 
     /** The same, of one channel. */
     JsonNode take(String name, String channel) {
-        return take(name, event -> event.path("channel").asText().equals(channel));
+        return take(name, event -> event.path("channel").asString().equals(channel));
     }
 
     /** Takes the next publications of a channel: their numbers and their offsets must be exactly these, in order. */
@@ -86,6 +86,6 @@ final class SdkEvents {
     }
 
     private static boolean isNamed(JsonNode event, String name) {
-        return event.path("event").asText().equals(name);
+        return event.path("event").asString().equals(name);
     }
 }

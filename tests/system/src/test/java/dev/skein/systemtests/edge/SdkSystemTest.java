@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Published SDKs, as they are, against three regions of processes that control access. */
 @Timeout(180)
@@ -88,14 +88,14 @@ class SdkSystemTest {
         for (SdkClient each : List.of(ann, bob)) {
             JsonNode publication = each.events().take("publication", channel);
             assertEquals(1, publication.path("offset").asLong());
-            assertEquals("grüße 🎈", publication.at("/data/text").asText());
-            assertEquals("ann", publication.at("/info/user").asText());
+            assertEquals("grüße 🎈", publication.at("/data/text").asString());
+            assertEquals("ann", publication.at("/info/user").asString());
         }
         grpc.publish(channel, OutgoingMessage.of("{\"n\":2}").withHeader("from", "grpc"))
                 .join();
         assertEquals(
                 "grpc",
-                bob.events().take("publication", channel).at("/tags/from").asText());
+                bob.events().take("publication", channel).at("/tags/from").asString());
 
         ann.events().takeNumbers(channel, 2, 2);
         ann.unsubscribe(channel);
@@ -137,7 +137,7 @@ class SdkSystemTest {
     private static void awaitUser(SdkClient client, String event, String channel, String user) {
         String seen;
         do {
-            seen = client.events().take(event, channel).at("/info/user").asText();
+            seen = client.events().take(event, channel).at("/info/user").asString();
         } while (!seen.equals(user));
     }
 
@@ -151,9 +151,9 @@ class SdkSystemTest {
 
         JsonNode page = client.history(channel, Map.of("limit", 2));
         assertEquals(5, page.path("offset").asLong());
-        assertEquals(List.of("1", "2"), page.findValuesAsText("n"));
+        assertEquals(List.of("1", "2"), page.findValuesAsString("n"));
         assertEquals(List.of("5", "4"), numbers(client, channel, Map.of("limit", 2, "reverse", true)));
-        String epoch = page.path("epoch").asText();
+        String epoch = page.path("epoch").asString();
         assertEquals(
                 List.of("4", "5"),
                 numbers(client, channel, Map.of("limit", 10, "since", Map.of("offset", 3, "epoch", epoch))));
@@ -194,7 +194,7 @@ class SdkSystemTest {
         String channel = "default:fresh." + sdk;
         publishByGrpc(channel, 1, 5);
         SdkClient reader = connected(sdk, cluster.edge("us"), "ann");
-        String epoch = reader.history(channel, Map.of("limit", 0)).path("epoch").asText();
+        String epoch = reader.history(channel, Map.of("limit", 0)).path("epoch").asString();
 
         SdkClient fresh = connected(sdk, cluster.edge("ap"), "ann");
         fresh.subscribe(channel, Map.of("since", Map.of("offset", 2, "epoch", epoch)));
@@ -227,7 +227,7 @@ class SdkSystemTest {
                     .join();
             JsonNode publication = client.events().take("publication", channel);
             assertEquals(n, publication.at("/data/n").asInt());
-            assertEquals(text, publication.at("/data/text").asText());
+            assertEquals(text, publication.at("/data/text").asString());
         }
         long bytes = way.bytesToClients() - before;
         assertTrue(bytes < 3L * text.length(), bytes + " bytes for 20 messages of " + text.length());
@@ -398,7 +398,7 @@ class SdkSystemTest {
     }
 
     private static List<String> numbers(SdkClient client, String channel, Map<String, Object> query) {
-        return client.history(channel, query).findValuesAsText("n");
+        return client.history(channel, query).findValuesAsString("n");
     }
 
     private static int code(JsonNode answer) {

@@ -3,14 +3,14 @@ package dev.skein.systemtests.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The shortest change scenario. Its time limits are wide, because they belong to quiet machines. */
 @Tag("fixed-rate")
@@ -34,6 +34,6 @@ class ChangeSystemTest {
 
         JsonNode report = new ObjectMapper().readTree(file.toFile());
         assertEquals(0, exit, report.toPrettyString());
-        assertTrue(report.findValuesAsText("rule").containsAll(List.of("C25", "C26")), report.toString());
+        assertTrue(report.findValuesAsString("rule").containsAll(List.of("C25", "C26")), report.toString());
     }
 }

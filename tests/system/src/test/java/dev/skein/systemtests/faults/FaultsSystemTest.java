@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +14,8 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The conductor is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
@@ -52,7 +52,7 @@ class FaultsSystemTest {
         JsonNode runs = new ObjectMapper().readTree(table.toFile());
         assertEquals(0, exit, runs.toPrettyString());
         assertEquals(1, runs.size());
-        assertEquals("C9 RESUME_EXACT", runs.at("/0/checker").asText());
+        assertEquals("C9 RESUME_EXACT", runs.at("/0/checker").asString());
     }
 
     @Test

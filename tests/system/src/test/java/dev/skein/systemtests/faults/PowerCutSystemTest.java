@@ -3,8 +3,6 @@ package dev.skein.systemtests.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.systemtests.rig.Need;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
@@ -12,6 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Power cuts of one node and of all, where disks can be made. Bounds on time are wide open: they belong to quiet machines. */
 @Tag("fixed-rate")

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.backup.Backups;
 import dev.skein.backup.model.BackupOptions;
 import dev.skein.backup.model.BackupReport;
@@ -71,6 +69,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One storage node and its gateway-only nodes, with TLS and access control, used through the Java client. */
 @Timeout(180)
@@ -225,7 +225,7 @@ class GatewayNodesIT {
         JsonNode created = skein("groups create hook --channels hooked --from earliest --dead-letter unsent"
                 + " --attempts-max 1 --webhook-batch 7 --webhook-timeout 20s --webhook-concurrency 2 --webhook "
                 + untrusted.url());
-        assertTrue(created.at("/webhook/secret").asText().startsWith("whsec_"));
+        assertTrue(created.at("/webhook/secret").asString().startsWith("whsec_"));
         eventually(() -> {
             String letters = skein("history unsent").toString();
             assertTrue(letters.contains("TLS failed"), letters);

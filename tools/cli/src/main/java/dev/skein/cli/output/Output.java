@@ -1,7 +1,5 @@
 package dev.skein.cli.output;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.text.Printable;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** Prints either JSON lines or tables with aligned columns. Thread-safe: a line is never cut by another. */
 public final class Output {
@@ -105,7 +105,7 @@ public final class Output {
                 }
             });
             return safe.toString();
-        } catch (JsonProcessingException notPlain) {
+        } catch (JacksonException notPlain) {
             throw new IllegalStateException("not printable as JSON: " + value, notPlain);
         }
     }

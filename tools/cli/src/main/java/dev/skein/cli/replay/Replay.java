@@ -1,6 +1,5 @@
 package dev.skein.cli.replay;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.OutgoingMessage;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Publishes a chat file at its own pace. The reading thread waits when {@value #IN_FLIGHT_MAX} messages are unanswered, so a slow cluster
@@ -117,7 +117,7 @@ final class Replay implements AutoCloseable {
 
     private void publish(ChatMessage message) throws InterruptedException {
         waitForItsTime(message);
-        String text = new String(JsonStringEncoder.getInstance().quoteAsString(message.text()));
+        String text = new String(JsonStringEncoder.getInstance().quoteAsCharArray(message.text()));
         OutgoingMessage outgoing = OutgoingMessage.of("{\"text\":\"" + text + "\"}");
         // The first message goes alone. It may have to be sent again, and the others must not overtake it.
         int permits = read == 1

@@ -1,11 +1,5 @@
 package dev.skein.cli.token;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.core.text.Durations;
@@ -35,6 +29,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Signs a token. With a configuration, it prints only a token that the configuration accepts. */
 @Command(
@@ -214,7 +214,7 @@ final class CreateTokenCommand implements Callable<Integer> {
             if (parsed instanceof ObjectNode object) {
                 return object;
             }
-        } catch (JsonProcessingException malformed) {
+        } catch (JacksonException malformed) {
             throw new IllegalArgumentException(problem, malformed);
         }
         throw new IllegalArgumentException(problem);

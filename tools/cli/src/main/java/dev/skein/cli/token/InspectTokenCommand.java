@@ -1,8 +1,5 @@
 package dev.skein.cli.token;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.TimeSource;
 import dev.skein.core.text.Printable;
 import dev.skein.core.text.TextFiles;
@@ -26,6 +23,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /** Decodes a token and reports what a node would do with it. */
 @Command(
@@ -60,7 +60,7 @@ final class InspectTokenCommand implements Callable<Integer> {
     CommandSpec spec;
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() throws JacksonException {
         TokenInspection inspection = inspect();
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (json) {
@@ -121,7 +121,7 @@ final class InspectTokenCommand implements Callable<Integer> {
         return fields;
     }
 
-    private static List<String> lines(TokenInspection inspection) throws JsonProcessingException {
+    private static List<String> lines(TokenInspection inspection) throws JacksonException {
         List<String> lines = new ArrayList<>();
         inspection
                 .refused()

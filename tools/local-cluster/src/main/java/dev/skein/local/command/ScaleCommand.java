@@ -1,6 +1,5 @@
 package dev.skein.local.command;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.Checks;
 import dev.skein.local.launch.ClusterState;
 import dev.skein.local.launch.LocalCluster;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.ObjectMapper;
 
 /** Adds and removes storage nodes, gateways and regions of the running cluster. */
 @Command(

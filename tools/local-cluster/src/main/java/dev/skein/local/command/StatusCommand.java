@@ -1,6 +1,5 @@
 package dev.skein.local.command;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.launch.ClusterState;
 import dev.skein.local.launch.LocalCluster;
 import dev.skein.local.process.Progress;
@@ -12,6 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.ObjectMapper;
 
 /** Shows what runs. */
 @Command(

@@ -1,8 +1,5 @@
 package dev.skein.local.command;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.core.Checks;
 import dev.skein.core.text.TextFiles;
 import dev.skein.local.launch.ClusterDirectory;
@@ -27,6 +24,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Starts a cluster and waits until it is of use. */
 @Command(
@@ -166,7 +166,7 @@ final class UpCommand implements Callable<Integer> {
                     new YAMLMapper().readValue(TextFiles.read(file, CONFIG_BYTES_MAX), new TypeReference<>() {});
             Checks.check(keys != null && !keys.containsValue(null), "--node-config", file, "keys that have values");
             return keys;
-        } catch (JsonProcessingException malformed) {
+        } catch (JacksonException malformed) {
             // The parser's text would quote the file, which may hold secrets.
             String line = malformed.getLocation() == null
                     ? ""

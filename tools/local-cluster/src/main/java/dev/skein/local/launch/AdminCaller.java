@@ -1,7 +1,5 @@
 package dev.skein.local.launch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.text.TextFiles;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
@@ -23,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Asks one node's Admin service, past the WAN emulator. */
 final class AdminCaller implements AutoCloseable {
@@ -78,11 +78,11 @@ final class AdminCaller implements AutoCloseable {
     /** The root key, or else the first configured key that the client port accepts. */
     private static Metadata credential(JsonNode access) throws IOException {
         Optional<String> key = access.has("rootKey")
-                ? Optional.of(TextFiles.read(Path.of(access.get("rootKey").asText()), KEY_BYTES_MAX))
+                ? Optional.of(TextFiles.read(Path.of(access.get("rootKey").asString()), KEY_BYTES_MAX))
                 : access.path("apiKeys")
                         .valueStream()
                         .filter(each -> each.path("clientPort").asBoolean())
-                        .map(each -> each.path("key").asText())
+                        .map(each -> each.path("key").asString())
                         .findFirst();
         Metadata headers = new Metadata();
         key.ifPresent(secret -> headers.put(

@@ -1,8 +1,5 @@
 package dev.skein.local.launch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.cli.certificates.CertificateAuthority;
 import dev.skein.cli.certificates.CertificateRequest;
 import dev.skein.cli.certificates.CertifiedKey;
@@ -13,6 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** A short-lived certificate authority for servers on the loopback address, with its PEM files. */
 public final class Certificates {

@@ -1,11 +1,5 @@
 package dev.skein.local.launch;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.skein.core.Directories;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.OwnedProcess;
@@ -19,6 +13,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A cluster's directory: state file, configurations, logs and the nodes' data. Safe for several threads and processes at once. */
 public final class ClusterDirectory {
@@ -96,7 +97,8 @@ public final class ClusterDirectory {
 
     /** Every client command asks, so this avoids the start-up cost of data binding. */
     private boolean hasLiveProcess() throws IOException {
-        try (JsonParser state = new JsonFactory().createParser(stateFile().toFile())) {
+        try (JsonParser state = new JsonFactory()
+                .createParser(ObjectReadContext.empty(), stateFile().toFile())) {
             long pid = 0;
             while (state.nextToken() != null) {
                 String field = state.currentToken().isNumeric() ? state.currentName() : "";

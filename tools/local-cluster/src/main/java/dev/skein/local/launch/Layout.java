@@ -1,7 +1,5 @@
 package dev.skein.local.launch;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.local.process.OwnedProcess;
 import dev.skein.local.process.Ports;
 import dev.skein.local.wan.Place;
@@ -16,6 +14,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** From a plan to addresses and files. */
 public final class Layout {

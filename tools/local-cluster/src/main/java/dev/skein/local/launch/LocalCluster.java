@@ -1,6 +1,5 @@
 package dev.skein.local.launch;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.Checks;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.JavaCommand;
@@ -30,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster of server processes and a WAN emulator on this machine. The state file is the truth: several handles, also in other

@@ -1,6 +1,5 @@
 package dev.skein.local.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.Promise;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.drill.DrillPlan;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import tools.jackson.databind.ObjectMapper;
 
 /** A finished drill and what was found about it. Immutable. */
 public final class DrillReport {

@@ -1,7 +1,5 @@
 package dev.skein.local.wan;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.core.Checks;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The emulator's control port: JSON over HTTP, on the JDK server's one thread.
@@ -57,7 +57,7 @@ final class WanControl implements AutoCloseable {
         control.route(
                 "POST",
                 "/remove",
-                exchange -> control.remove(body(exchange).path("name").asText()));
+                exchange -> control.remove(body(exchange).path("name").asString()));
         control.route("GET", "/paths", exchange -> Map.of("paths", wan.paths(), "cuts", wan.cuts()));
         control.route("GET", "/proxy", exchange -> control.proxy(exchange));
         server.start();
@@ -101,11 +101,11 @@ final class WanControl implements AutoCloseable {
 
     static Cut cut(JsonNode body) {
         for (String field : List.of("from", "to")) {
-            Checks.check(body.path(field).isTextual(), field, body.path(field), "a node, region, region/zone, or *");
+            Checks.check(body.path(field).isString(), field, body.path(field), "a node, region, region/zone, or *");
         }
         return new Cut(
-                body.get("from").asText(),
-                body.get("to").asText(),
+                body.get("from").asString(),
+                body.get("to").asString(),
                 body.path("both").asBoolean(true));
     }
 

@@ -1,6 +1,5 @@
 package dev.skein.local.wan;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.ObjectMapper;
 
 /** The emulator as a process of its own. Ends on SIGTERM; exit codes: 0 ok, 1 failed, 2 usage. */
 @Command(

@@ -1,7 +1,5 @@
 package dev.skein.local.wan;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An emulator in another process, through its control port. Closing it leaves the emulator running. */
 public final class WanRemote implements Wan {
@@ -101,7 +101,7 @@ public final class WanRemote implements Wan {
             HttpResponse<byte[]> response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
             JsonNode answer = JSON.readTree(response.body());
             if (response.statusCode() != 200) {
-                throw new IOException(answer.path("error").asText());
+                throw new IOException(answer.path("error").asString());
             }
             return answer;
         } catch (InterruptedException e) {

@@ -3,10 +3,6 @@ package dev.skein.local.launch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +14,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 class LayoutTest {
 
@@ -65,9 +65,9 @@ class LayoutTest {
         JsonNode us = new YAMLMapper().readTree(directory.config("us-a").toFile());
         JsonNode ap = new YAMLMapper().readTree(directory.config("ap-a").toFile());
         assertEquals(us.get("cluster"), ap.get("cluster"));
-        assertEquals("global", us.get("cluster").get("timing").asText());
+        assertEquals("global", us.get("cluster").get("timing").asString());
         assertEquals(6, us.get("cluster").get("namespaces").get(0).get("shards").asInt());
-        assertEquals("ap-a", ap.get("node").get("id").asText());
+        assertEquals("ap-a", ap.get("node").get("id").asString());
         assertEquals(50, ap.get("node").get("snapshotEntries").asInt());
     }
 
@@ -86,7 +86,7 @@ class LayoutTest {
         assertEquals(
                 "{\"name\":\"local\",\"seeds\":[\"" + founded.nodes().get(0).peer() + "\"]}",
                 file.get("cluster").toString());
-        assertEquals(added.peer(), file.at("/node/peer").asText());
+        assertEquals(added.peer(), file.at("/node/peer").asString());
         assertEquals(before, Files.readString(directory.config("us-a")));
     }
 

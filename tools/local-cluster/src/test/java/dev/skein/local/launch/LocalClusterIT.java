@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.OwnedProcess;
 import dev.skein.local.process.Progress;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("slow")
 class LocalClusterIT {
@@ -151,8 +151,8 @@ class LocalClusterIT {
     private static long bytes(String from, String to) throws IOException {
         JsonNode paths = cluster.wanPaths().get("paths");
         return StreamSupport.stream(paths.spliterator(), false)
-                .filter(path -> path.get("from").asText().equals(from))
-                .filter(path -> path.get("to").asText().equals(to))
+                .filter(path -> path.get("from").asString().equals(from))
+                .filter(path -> path.get("to").asString().equals(to))
                 .mapToLong(path -> path.get("bytes").asLong())
                 .sum();
     }

@@ -1,7 +1,5 @@
 package dev.skein.local.launch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
@@ -21,6 +19,8 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * The smallest process that a launcher takes for a node: it reads the configuration file, calls its peers all the time through
@@ -40,10 +40,10 @@ final class StandInServerMain extends AdminGrpc.AdminImplBase {
         JsonNode config = new YAMLMapper().readTree(new File(args[1]));
         StandInServerMain node = new StandInServerMain(config);
         JsonNode self = node.self();
-        Server peers = node.serve(self.get("peer").asText());
-        node.serve(self.get("client").asText());
-        System.out.println("ready node=" + self.get("id").asText() + " client="
-                + self.get("client").asText());
+        Server peers = node.serve(self.get("peer").asString());
+        node.serve(self.get("client").asString());
+        System.out.println("ready node=" + self.get("id").asString() + " client="
+                + self.get("client").asString());
         for (JsonNode peer : config.get("cluster").get("nodes")) {
             node.call(peer);
         }
@@ -51,9 +51,9 @@ final class StandInServerMain extends AdminGrpc.AdminImplBase {
     }
 
     private JsonNode self() {
-        String id = config.get("node").get("id").asText();
+        String id = config.get("node").get("id").asString();
         for (JsonNode node : config.get("cluster").get("nodes")) {
-            if (node.get("id").asText().equals(id)) {
+            if (node.get("id").asString().equals(id)) {
                 return node;
             }
         }
@@ -72,10 +72,10 @@ final class StandInServerMain extends AdminGrpc.AdminImplBase {
         if (peer.get("id").equals(self().get("id"))) {
             return;
         }
-        ManagedChannel channel = NettyChannelBuilder.forTarget(peer.get("peer").asText())
+        ManagedChannel channel = NettyChannelBuilder.forTarget(peer.get("peer").asString())
                 .usePlaintext()
                 .build();
-        callAgain(peer.get("id").asText(), channel);
+        callAgain(peer.get("id").asString(), channel);
     }
 
     private void callAgain(String peer, ManagedChannel channel) {
@@ -112,10 +112,10 @@ final class StandInServerMain extends AdminGrpc.AdminImplBase {
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
         StatusResponse.Builder status = StatusResponse.newBuilder()
-                .setAnsweredBy(self().get("id").asText())
+                .setAnsweredBy(self().get("id").asString())
                 .setControl(ShardStatus.newBuilder().setLeader("us-a"));
         for (JsonNode node : config.get("cluster").get("nodes")) {
-            String id = node.get("id").asText();
+            String id = node.get("id").asString();
             boolean self = id.equals(status.getAnsweredBy());
             boolean alive = self || heard.getOrDefault(id, false);
             status.addNodes(NodeStatus.newBuilder()
@@ -129,7 +129,7 @@ final class StandInServerMain extends AdminGrpc.AdminImplBase {
             boolean all = status.getNodesList().stream()
                     .allMatch(node -> node.getState().equals("alive"));
             status.addNamespaces(NamespaceStatus.newBuilder()
-                    .setName(namespace.get("name").asText())
+                    .setName(namespace.get("name").asString())
                     .setShards(shards)
                     .setShardsLed(all ? shards : 0)
                     .setGoalMet(all)

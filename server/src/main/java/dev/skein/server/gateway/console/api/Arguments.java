@@ -1,9 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import java.io.IOException;
@@ -11,6 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /** The JSON object of a request. A field of the wrong type causes an {@link IllegalArgumentException}. */
 final class Arguments {
@@ -41,16 +41,16 @@ final class Arguments {
     /** Empty if the field is absent. */
     String text(String name) {
         JsonNode value = fields.path(name);
-        boolean valid = value.isTextual() && StandardCharsets.UTF_8.newEncoder().canEncode(value.asText());
+        boolean valid = value.isString() && StandardCharsets.UTF_8.newEncoder().canEncode(value.asString());
         check(valid || !fields.hasNonNull(name), name, value, "a string of Unicode characters");
-        return valid ? value.asText() : "";
+        return valid ? value.asString() : "";
     }
 
     /** For a destructive request, whose sender may have meant another field to narrow it. */
     void allowOnly(String... names) {
         List<String> known = List.of(names);
-        fields.fieldNames()
-                .forEachRemaining(name -> Checks.check(
+        fields.propertyNames()
+                .forEach(name -> Checks.check(
                         known.contains(name) || !fields.hasNonNull(name),
                         "field",
                         Printable.excerpt(name),

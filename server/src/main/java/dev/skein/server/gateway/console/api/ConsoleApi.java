@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
@@ -23,6 +21,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The requests of the channel and group pages. The transport has checked that the operator has the permission

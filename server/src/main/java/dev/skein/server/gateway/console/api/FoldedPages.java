@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
@@ -10,6 +8,8 @@ import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.server.messaging.source.FoldedReads;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads a channel's messages with their changes applied. Needs the permission {@code history}. Thread-safe. */
 record FoldedPages(FoldedReads ofNode) {

@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.MessageLite;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
@@ -15,6 +14,7 @@ import dev.skein.server.admin.stateless.AdminRelay;
 import dev.skein.server.audit.Audit;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ObjectNode;
 
 /** How the console changes consumer groups: here on a storage node, and through one on a gateway. */
 public record GroupAdmin(

@@ -1,11 +1,11 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupLag;
 import dev.skein.proto.admin.v1.GroupSpec;
 import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes consumer groups for the group page. It names each field, so that a webhook's secret cannot reach a page. */
 final class GroupJson {

@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.Subscribe;
@@ -16,6 +15,7 @@ import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends a channel's new messages to one page. A channel can be faster than a browser, so a tail that uses up its credit

@@ -1,8 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Header;
@@ -15,6 +12,9 @@ import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.RoomChanges;
 import java.util.HexFormat;
 import java.util.Locale;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes messages and gaps as the rows of the message browser. */
 final class MessageJson {

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Reason;
@@ -16,6 +14,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads a channel's history for the message browser. Needs the permission {@code history}. Thread-safe. */
 final class MessageReads {
@@ -99,8 +99,7 @@ final class MessageReads {
                             .forEach(member -> members.addObject()
                                     .put("client", member.client())
                                     .put("user", member.user())
-                                    .<ObjectNode>set(
-                                            "info", MessageJson.bytes(member.info(), MessageJson.PREVIEW_BYTES))
+                                    .set("info", MessageJson.bytes(member.info(), MessageJson.PREVIEW_BYTES))
                                     .set("data", MessageJson.bytes(member.channelInfo(), MessageJson.PREVIEW_BYTES)));
                     return json;
                 });

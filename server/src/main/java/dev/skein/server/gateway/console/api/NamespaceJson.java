@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.proto.admin.v1.ChannelSummary;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -8,6 +7,7 @@ import dev.skein.proto.admin.v1.ShardPlacement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A namespace's settings, and the size of its channels. */
 final class NamespaceJson {

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.console.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.proto.client.v1.DescribeRoomRequest;
 import dev.skein.proto.client.v1.ListParticipantsRequest;
 import dev.skein.proto.client.v1.ListParticipantsResponse;
@@ -11,6 +9,8 @@ import dev.skein.server.peer.Requester;
 import dev.skein.wire.RoomChanges;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads a room and its participants. Needs the permission {@code history}. Thread-safe. */
 record ParticipantReads(RoomReads ofNode) {

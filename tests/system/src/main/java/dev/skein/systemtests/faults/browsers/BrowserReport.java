@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults.browsers;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.Checkers;
 import dev.skein.local.check.Promise;
 import dev.skein.local.check.Verdict;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import tools.jackson.databind.ObjectMapper;
 
 /** The checkers' verdicts on a {@link BrowserRun}, and the pauses of both kinds of client. */
 record BrowserReport(FaultPlan plan, List<Verdict> verdicts, List<Pauses> pauses, List<String> problems)

@@ -2,7 +2,6 @@ package dev.skein.systemtests.faults.browsers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.client.Payload;
 import dev.skein.local.history.Client;
 import dev.skein.local.history.History;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
 
 /** Clients of client-js in one Node.js process. Records what they publish and receive for the checkers. Thread-safe. */
 final class JsClients implements AutoCloseable {
@@ -90,9 +90,9 @@ final class JsClients implements AutoCloseable {
     }
 
     private void record(JsonNode event, long nanos) {
-        switch (event.path("event").asText()) {
+        switch (event.path("event").asString()) {
             case "region" ->
-                regions.put(event.path("client").asInt(), event.path("region").asText());
+                regions.put(event.path("client").asInt(), event.path("region").asString());
             case "receipt" -> acknowledged(event, nanos);
             case "failure" -> failed(event, nanos);
             case "message" -> received(event, nanos);
@@ -122,14 +122,14 @@ final class JsClients implements AutoCloseable {
 
     private void received(JsonNode event, long nanos) {
         Followed followed =
-                new Followed(event.path("source").asInt(), event.path("channel").asText());
+                new Followed(event.path("source").asInt(), event.path("channel").asString());
         long serial = event.path("serial").asLong();
         history.sighted(new Sighting(
                 followed.source(),
                 history.channel(followed.channel()),
                 epoch(event),
                 serial,
-                Identity.idIn(Payload.of(event.path("json").asText())),
+                Identity.idIn(Payload.of(event.path("json").asString())),
                 crc(event),
                 0,
                 event.path("time").asLong(),
@@ -139,10 +139,10 @@ final class JsClients implements AutoCloseable {
     }
 
     private static int crc(JsonNode event) {
-        return Identity.crc(UTF_8.encode(event.path("json").asText()));
+        return Identity.crc(UTF_8.encode(event.path("json").asString()));
     }
 
     private static long epoch(JsonNode event) {
-        return Long.parseUnsignedLong(event.path("epoch").asText(), Character.MAX_RADIX);
+        return Long.parseUnsignedLong(event.path("epoch").asString(), Character.MAX_RADIX);
     }
 }

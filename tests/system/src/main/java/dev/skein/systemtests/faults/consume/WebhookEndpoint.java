@@ -1,7 +1,5 @@
 package dev.skein.systemtests.faults.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.local.check.ConsumersHold.Event;
@@ -10,6 +8,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Records the messages that the cluster posts to a loopback port. Thread-safe. */
 final class WebhookEndpoint implements AutoCloseable {
@@ -49,7 +49,7 @@ final class WebhookEndpoint implements AutoCloseable {
     }
 
     private synchronized void add(JsonNode message) {
-        String channel = message.path("channel").asText();
+        String channel = message.path("channel").asString();
         posted.add(new Event("the endpoint", channel, message.path("serial").asLong(), System.nanoTime()));
     }
 }

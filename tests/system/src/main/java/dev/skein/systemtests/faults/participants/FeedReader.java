@@ -1,8 +1,5 @@
 package dev.skein.systemtests.faults.participants;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.ParticipationHolds.Origin;
 import dev.skein.local.check.ParticipationHolds.Way;
 import java.net.URI;
@@ -17,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A user at the HTTP feed {@code /events} or {@code /poll}, with one request for each room. Thread-safe. */
 final class FeedReader implements Reader {
@@ -36,7 +36,7 @@ final class FeedReader implements Reader {
     private final Recorder recorder;
     private final Map<String, String> positions = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
-    private volatile @Nullable JsonProcessingException malformed;
+    private volatile @Nullable JacksonException malformed;
     private boolean closed;
 
     FeedReader(String user, HttpClient http, URI feed, String token, Recorder recorder) {
@@ -116,17 +116,17 @@ final class FeedReader implements Reader {
                     event.put(field[0], field[field.length - 1]);
                     noteRefusal(line);
                 }
-            } catch (JsonProcessingException failure) {
+            } catch (JacksonException failure) {
                 malformed = failure;
             }
         }
 
         private void polled(JsonNode result) {
             result.path("messages").forEach(this::delivered);
-            positions.put(room, result.path("position").asText());
+            positions.put(room, result.path("position").asString());
         }
 
-        private void dispatch() throws JsonProcessingException {
+        private void dispatch() throws JacksonException {
             String name = event.getOrDefault("event", "message");
             String data = event.getOrDefault("data", "");
             if (name.equals("refused")) {

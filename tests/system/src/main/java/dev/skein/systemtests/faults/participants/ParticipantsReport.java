@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults.participants;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.ParticipationHolds.FaultWindow;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.report.Lines;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
 
 /** The result of a run with participants. */
 public record ParticipantsReport(FaultPlan plan, List<Verdict> verdicts, List<FaultWindow> faults)

@@ -1,7 +1,5 @@
 package dev.skein.systemtests.faults.participants;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import dev.skein.local.check.ParticipationHolds.Origin;
 import dev.skein.local.check.ParticipationHolds.Way;
 import java.util.HashMap;
@@ -10,6 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.util.RawValue;
 
 /** A user at a gateway. With summaries, they also read folded history in place of the plain one. */
 final class WebSocketDevice implements Device {
@@ -123,7 +123,7 @@ final class WebSocketDevice implements Device {
     }
 
     private void pushed(JsonNode push) {
-        String room = push.path("channel").asText();
+        String room = push.path("channel").asString();
         JsonNode list = push.at("/message/data");
         if (push.has("pub")) {
             delivered(room, push.path("pub"));
@@ -136,7 +136,7 @@ final class WebSocketDevice implements Device {
                 .forEach(each -> recorder.saw(
                         origin,
                         Way.LIST,
-                        each.at("/room/channel").asText(),
+                        each.at("/room/channel").asString(),
                         each.path("offset").asLong()));
     }
 

@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults.recovery;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.RecoveryHolds;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.report.Lines;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The result of a recovery run.

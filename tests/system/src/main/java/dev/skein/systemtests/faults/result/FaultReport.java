@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults.result;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.ChangesHold;
 import dev.skein.local.check.Checkers;
 import dev.skein.local.check.DamageRefused;
@@ -26,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
 
 /** A finished run and what was found about it. Immutable. */
 public final class FaultReport {

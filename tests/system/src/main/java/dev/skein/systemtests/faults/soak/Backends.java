@@ -2,7 +2,6 @@ package dev.skein.systemtests.faults.soak;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.client.Closed;
@@ -20,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /** Java services that follow every channel and share a consumer group, and the receiver of a webhook. */
 final class Backends implements AutoCloseable {
@@ -91,12 +91,12 @@ final class Backends implements AutoCloseable {
             for (JsonNode message : Ledger.parse(
                             new String(exchange.getRequestBody().readAllBytes(), UTF_8))
                     .at("/data/messages")) {
-                if (message.path("type").asText().equals("message")) {
+                if (message.path("type").asString().equals("message")) {
                     ledger.received(
                             webhook,
-                            message.path("channel").asText(),
+                            message.path("channel").asString(),
                             message.path("serial").asLong(),
-                            message.path("text").asText());
+                            message.path("text").asString());
                 }
             }
             exchange.sendResponseHeaders(204, -1);

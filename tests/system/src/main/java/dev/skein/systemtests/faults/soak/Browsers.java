@@ -1,7 +1,5 @@
 package dev.skein.systemtests.faults.soak;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.client.Change;
 import dev.skein.systemtests.faults.browsers.ReplayProcess;
 import dev.skein.systemtests.faults.soak.Findings.Rule;
@@ -16,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Users of client-js, with tokens that they must refresh every few minutes. */
 final class Browsers implements AutoCloseable {
@@ -84,22 +84,22 @@ final class Browsers implements AutoCloseable {
 
     private void record(JsonNode event) {
         long serial = event.path("serial").asLong();
-        switch (event.path("event").asText()) {
+        switch (event.path("event").asString()) {
             case "region" -> {}
             case "receipt" ->
                 answered(event)
                         .complete(new Chatter.Stored(
-                                serial, Instant.parse(event.path("time").asText())));
+                                serial, Instant.parse(event.path("time").asString())));
             case "failure" ->
                 answered(event)
                         .completeExceptionally(
-                                new IOException(event.path("message").asText()));
+                                new IOException(event.path("message").asString()));
             case "message" ->
                 ledger.received(
                         readers.get(event.path("source").asInt()),
-                        event.path("channel").asText(),
+                        event.path("channel").asString(),
                         serial,
-                        event.path("json").asText());
+                        event.path("json").asString());
             default -> findings.failed("a browser's subscription was interrupted: " + event);
         }
     }

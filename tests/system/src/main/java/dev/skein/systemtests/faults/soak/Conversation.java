@@ -79,7 +79,7 @@ final class Conversation {
                                 .anyMatch(folded -> folded.serial() == posted.serial
                                         && Ledger.parse(folded.text())
                                                 .path("text")
-                                                .asText()
+                                                .asString()
                                                 .equals("edited")),
                         () -> posted.message + " lacks its edit"));
     }

@@ -1,8 +1,5 @@
 package dev.skein.systemtests.faults.soak;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.math.Quantiles;
 import dev.skein.systemtests.faults.soak.Findings.Rule;
 import java.io.IOException;
@@ -17,6 +14,9 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Every publish of a soak run, and who has seen it. Most of them have expired by the end, so it checks as it goes. */
 final class Ledger {
@@ -216,7 +216,7 @@ final class Ledger {
         boolean published = id >= 0
                 && id < sent.size()
                 && sent.get(id).channel.equals(channel)
-                && payload.path("text").asText().equals(sent.get(id).text);
+                && payload.path("text").asString().equals(sent.get(id).text);
         findings.check(Rule.COMMITTED, published, () -> channel + " #" + serial + " was not published like this");
         if (published) {
             place(sent.get(id), serial);

@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults.soak;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.report.Lines;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.result.RunReport;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.ObjectMapper;
 
 /** The verdicts and plots of a soak run. */
 record SoakReport(

@@ -2,8 +2,6 @@ package dev.skein.systemtests.model.readers;
 
 import static dev.skein.systemtests.model.nodes.Calls.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.client.ChannelExtent;
 import dev.skein.systemtests.model.nodes.Node;
 import java.io.IOException;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Reads one channel over each HTTP route of a node's gateway.
@@ -100,7 +100,7 @@ record HttpReads(Node node, String token, String channel, ChannelExtent extent, 
                 if (!row.has("gap")) {
                     messages.add(
                             0,
-                            new Seen(channel, from + 1, row.at("/payload/text").asText()));
+                            new Seen(channel, from + 1, row.at("/payload/text").asString()));
                 }
             }
         }

@@ -4,8 +4,6 @@ import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.io.Resources;
 import dev.skein.systemtests.faults.browsers.ClientJs;
@@ -22,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Rooms of client-js that stay open in a Node.js process, one for each channel with changes and without participants.
@@ -83,7 +83,7 @@ public final class OpenRooms implements AutoCloseable {
 
     private List<String> shown(String channel) {
         List<String> lines = new ArrayList<>();
-        ask(Map.of("show", channel)).forEach(line -> lines.add(line.asText()));
+        ask(Map.of("show", channel)).forEach(line -> lines.add(line.asString()));
         return lines;
     }
 

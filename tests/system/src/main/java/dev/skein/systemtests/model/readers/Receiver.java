@@ -2,7 +2,6 @@ package dev.skein.systemtests.model.readers;
 
 import static dev.skein.systemtests.model.nodes.Calls.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.client.Delivery;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import tools.jackson.databind.JsonNode;
 
 /** The backend of workers and webhooks. It rejects poison messages, and records what it gets. Thread-safe. */
 public final class Receiver implements AutoCloseable {
@@ -65,11 +65,11 @@ public final class Receiver implements AutoCloseable {
             List<Seen> batch = new ArrayList<>();
             for (JsonNode each :
                     HttpReads.JSON.readTree(exchange.getRequestBody()).at("/data/messages")) {
-                if (each.path("type").asText().equals("message")) {
+                if (each.path("type").asString().equals("message")) {
                     batch.add(new Seen(
-                            each.path("channel").asText(),
+                            each.path("channel").asString(),
                             each.path("serial").asLong(),
-                            each.path("text").asText()));
+                            each.path("text").asString()));
                 }
             }
             exchange.sendResponseHeaders(accepts(batch) ? 204 : 500, -1);

@@ -3,7 +3,6 @@ package dev.skein.systemtests.model.readers;
 import static dev.skein.systemtests.model.nodes.Calls.await;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.systemtests.model.nodes.Calls;
 import java.io.IOException;
 import java.net.URI;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Recovers a whole channel over a WebSocket, with delta compression. The protocol has no gaps: where a recovery fails,
@@ -106,7 +106,7 @@ final class WebSocketRead implements WebSocket.Listener {
     }
 
     private void publication(JsonNode publication) {
-        String data = publication.path("data").asText();
+        String data = publication.path("data").asString();
         base = publication.path("delta").asBoolean() ? FossilDelta.apply(base, data) : data;
         offset = publication.path("offset").asLong();
         messages.add(new Seen(target.channel(), offset, base));
