@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -161,11 +159,7 @@ final class EdgeClient implements AutoCloseable {
         }
 
         private JsonNode parsed(String line) {
-            try {
-                return JSON.readTree(line);
-            } catch (IOException malformed) {
-                throw new UncheckedIOException(malformed);
-            }
+            return JSON.readTree(line);
         }
     }
 }

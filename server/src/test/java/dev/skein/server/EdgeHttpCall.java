@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -75,10 +73,6 @@ final class EdgeHttpCall {
     }
 
     static JsonNode parsed(String text) {
-        try {
-            return JSON.readTree(text);
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        return JSON.readTree(text);
     }
 }

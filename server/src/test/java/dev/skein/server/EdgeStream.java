@@ -118,11 +118,7 @@ final class EdgeStream implements AutoCloseable {
     }
 
     private static JsonNode parsed(String line) {
-        try {
-            return JSON.readTree(line);
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        return JSON.readTree(line);
     }
 
     @Override

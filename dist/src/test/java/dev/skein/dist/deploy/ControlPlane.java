@@ -10,7 +10,6 @@ import dev.skein.cli.certificates.CertificateRequest;
 import dev.skein.cli.certificates.CertifiedKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -90,11 +89,7 @@ final class ControlPlane {
     JsonNode call(String method, String path, String yaml) {
         HttpResponse<String> response = send(method, path, yaml);
         assertTrue(response.statusCode() < 300, response::body);
-        try {
-            return DeployFiles.JSON.readTree(response.body());
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        return DeployFiles.JSON.readTree(response.body());
     }
 
     /** @param path absolute, or a core resource of the namespace */

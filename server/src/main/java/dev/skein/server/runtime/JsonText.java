@@ -20,7 +20,7 @@ public final class JsonText {
     /** Nesting depth of objects and arrays. Reached: the text is refused without reading further. */
     public static final int DEPTH_MAX = 128;
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    private static final JsonFactory FACTORY = JsonFactory.builderWithJackson2Defaults()
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
             .build();
@@ -28,7 +28,8 @@ public final class JsonText {
     private JsonText() {}
 
     /**
-     * Opens a parser for UTF-8. On its own, Jackson would also detect UTF-16 and UTF-32, which no client reads.
+     * Opens a parser for UTF-8. On its own, Jackson would also detect UTF-16 and UTF-32, which no client reads. The
+     * parser throws the unchecked {@link JacksonException} for malformed JSON.
      *
      * @throws IOException if the text is in another encoding or starts with a byte order mark
      */
@@ -68,7 +69,7 @@ public final class JsonText {
                 return "more than one JSON value";
             }
             return objectOnly && first != JsonToken.START_OBJECT ? "JSON that is not an object" : null;
-        } catch (IOException invalid) {
+        } catch (IOException | JacksonException invalid) {
             return describe(invalid);
         }
     }

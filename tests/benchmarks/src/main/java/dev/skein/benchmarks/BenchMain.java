@@ -322,7 +322,8 @@ public final class BenchMain implements Callable<Integer> {
         System.out.print(BackupBench.table(rounds));
         if (json != null) {
             Files.createDirectories(json.toAbsolutePath().getParent());
-            new JsonMapper()
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
                     .writeValue(
                             json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rounds));
             System.out.println("json: " + json);

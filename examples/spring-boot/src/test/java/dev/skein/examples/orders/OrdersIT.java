@@ -79,8 +79,8 @@ class OrdersIT {
 
     @Test
     void theApplicationSeesOnlyItsOwnLibraries() {
-        // Spring Boot has Jackson 3, and the server Jackson 2.
-        assertThrows(ClassNotFoundException.class, () -> Class.forName("com.fasterxml.jackson.databind.ObjectMapper"));
+        // Only the server has RocksDB.
+        assertThrows(ClassNotFoundException.class, () -> Class.forName("org.rocksdb.RocksDB"));
         assertThrows(ClassNotFoundException.class, () -> Class.forName("dev.skein.server.SkeinServerMain"));
     }
 

@@ -1,9 +1,9 @@
 package dev.skein.server.access.jwt;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
-import java.io.IOException;
 import java.text.ParseException;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
@@ -41,7 +41,7 @@ public final class JoseJson {
                 }
             }
             return false;
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             return false;
         }
     }

@@ -6,11 +6,14 @@ import java.util.Base64;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Claims that hold values of applications. */
 final class JsonClaims {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Jackson 2's defaults write a character above U+FFFF as two escapes, which clients receive byte for byte. */
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     private JsonClaims() {}
 

@@ -18,8 +18,6 @@ import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.RoomChanges;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -38,7 +36,8 @@ import tools.jackson.core.json.JsonFactory;
  * have the same {@code webhook-id} on every attempt and from every node, and a new one after the group is reset.
  */
 final class Batch {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builderWithJackson2Defaults().build();
     private static final int ID_HEX_DIGITS = 32;
 
     private final List<Leased> items;
@@ -104,13 +103,11 @@ final class Batch {
             json.writeEndArray();
             json.writeEndObject();
             json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
     }
 
-    private static void writeItem(JsonGenerator json, String id, Leased item) throws IOException {
+    private static void writeItem(JsonGenerator json, String id, Leased item) {
         Delivery delivery = item.delivery();
         json.writeStartObject();
         json.writeStringProperty("type", delivery.hasMessage() ? "message" : "gap");
@@ -126,7 +123,7 @@ final class Batch {
         json.writeEndObject();
     }
 
-    private static void writeMessage(JsonGenerator json, StoredMessage message) throws IOException {
+    private static void writeMessage(JsonGenerator json, StoredMessage message) {
         MessageBody body = message.getBody();
         json.writeNumberProperty("serial", message.getSerial());
         json.writeNumberProperty("shardSerial", message.getShardSerial());
@@ -147,7 +144,7 @@ final class Batch {
         writeBytes(json, body.getPayload());
     }
 
-    private static void writeChange(JsonGenerator json, Change change) throws IOException {
+    private static void writeChange(JsonGenerator json, Change change) {
         json.writeObjectPropertyStart("change");
         json.writeStringProperty("kind", ChangeKinds.word(change.getKind()));
         json.writeNumberProperty("target", change.getTarget());
@@ -160,7 +157,7 @@ final class Batch {
     }
 
     /** With the gateway's names. */
-    private static void writeRoomChange(JsonGenerator json, RoomChange change) throws IOException {
+    private static void writeRoomChange(JsonGenerator json, RoomChange change) {
         json.writeObjectPropertyStart("room");
         json.writeStringProperty("action", RoomChanges.word(change.getAction()));
         if (!change.getUser().isEmpty()) {
@@ -185,7 +182,7 @@ final class Batch {
         json.writeEndObject();
     }
 
-    private static void writeAuthor(JsonGenerator json, ClientInfo author) throws IOException {
+    private static void writeAuthor(JsonGenerator json, ClientInfo author) {
         json.writeObjectPropertyStart("author");
         json.writeStringProperty("user", author.getUser());
         json.writeStringProperty("client", author.getClient());
@@ -199,7 +196,7 @@ final class Batch {
     }
 
     /** An object cannot hold a repeated key or a binary value, so such headers are also written as a list. */
-    private static void writeHeaders(JsonGenerator json, List<Header> headers) throws IOException {
+    private static void writeHeaders(JsonGenerator json, List<Header> headers) {
         Map<String, ByteString> byKey = new LinkedHashMap<>();
         headers.forEach(header -> byKey.put(header.getKey(), header.getValue()));
         json.writeObjectPropertyStart("headers");
@@ -220,7 +217,7 @@ final class Batch {
         json.writeEndArray();
     }
 
-    private static void writeBytes(JsonGenerator json, ByteString bytes) throws IOException {
+    private static void writeBytes(JsonGenerator json, ByteString bytes) {
         if (bytes.isValidUtf8()) {
             json.writeStringProperty("text", bytes.toStringUtf8());
         } else {
@@ -229,7 +226,7 @@ final class Batch {
         }
     }
 
-    private static void writeGap(JsonGenerator json, GroupGap gap) throws IOException {
+    private static void writeGap(JsonGenerator json, GroupGap gap) {
         json.writeNumberProperty("firstSerial", gap.getFirstSerial());
         json.writeNumberProperty("lastSerial", gap.getLastSerial());
         json.writeStringProperty("cause", gap.getCause().name().replace("GAP_CAUSE_", ""));

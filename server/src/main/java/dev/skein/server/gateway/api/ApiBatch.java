@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
@@ -54,7 +55,7 @@ record ApiBatch(List<Command> commands, boolean parallel) {
                 }
             }
             require(parser.nextToken() == null, "batch", "one JSON value");
-        } catch (IOException malformed) {
+        } catch (IOException | JacksonException malformed) {
             throw new BadFrameException(malformed);
         }
         return new ApiBatch(commands, parallel);
@@ -78,7 +79,7 @@ record ApiBatch(List<Command> commands, boolean parallel) {
     }
 
     /** Moves to the value of the object's next field that is not null; false at the object's end. */
-    private static boolean nextField(JsonParser parser) throws IOException {
+    private static boolean nextField(JsonParser parser) {
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             if (parser.nextToken() != JsonToken.VALUE_NULL) {
                 return true;

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
@@ -62,7 +63,7 @@ public final class ApiCommands {
                 }
                 commands.add(command(parser, body));
             }
-        } catch (IOException malformed) {
+        } catch (IOException | JacksonException malformed) {
             throw new BadFrameException(malformed);
         }
         if (commands.isEmpty()) {
@@ -99,7 +100,7 @@ public final class ApiCommands {
     }
 
     /** The request at the parser's present token. PHP writes an empty map as {@code []}. */
-    static ByteString params(JsonParser parser, byte[] body) throws IOException {
+    static ByteString params(JsonParser parser, byte[] body) {
         ByteString params = JsonFields.raw(parser, body);
         return params.equals(EMPTY_ARRAY) ? NO_PARAMS : params;
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What the console's pages show. It looks once a second, keeps what changed, and tells those who watch the same text, written once. Thread-safe.
@@ -33,7 +33,8 @@ public final class Console {
     /** Looks for which an unread status may be kept; it also holds a few things that gossip does not show. */
     private static final int UNREAD_LOOKS_MAX = 10;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     private final Supplier<StatusResponse> status;
     private final Supplier<List<MemberView>> members;
@@ -98,7 +99,7 @@ public final class Console {
         Document document = new Document(present, known, figures);
         Map<String, List<Double>> lines = samples.lines();
         List<Happenings.Happening> events = happenings.newestFirst();
-        Supplier<String> written = Suppliers.memoize(() -> json(document.write(now, lines, events)));
+        Supplier<String> written = Suppliers.memoize(() -> JSON.writeValueAsString(document.write(now, lines, events)));
         text = written;
         watchers.forEach(watcher -> watcher.accept(written.get()));
     }
@@ -110,14 +111,6 @@ public final class Console {
         read = false;
         looksLeft = due ? UNREAD_LOOKS_MAX : looksLeft - 1;
         return due;
-    }
-
-    private static String json(Map<String, Object> document) {
-        try {
-            return JSON.writeValueAsString(document);
-        } catch (JacksonException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 
     /** The requests of the channel and group pages. */

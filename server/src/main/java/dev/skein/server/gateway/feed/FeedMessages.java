@@ -11,9 +11,7 @@ import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.messaging.publish.PublishCheck;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -22,7 +20,8 @@ import tools.jackson.core.json.JsonFactory;
 /** A message as JSON for {@code /poll} and {@code /events}, with its author and its change. */
 final class FeedMessages {
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     private FeedMessages() {}
 
@@ -30,13 +29,11 @@ final class FeedMessages {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             write(out, message, epoch);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return text.toString();
     }
 
-    static void write(JsonGenerator out, TailMessage message, long epoch) throws IOException {
+    static void write(JsonGenerator out, TailMessage message, long epoch) {
         Publication publication = Publications.carried(Publications.of(message, epoch), Codecs.JSON);
         byte[] data = publication.getData().toByteArray();
         out.writeStartObject();
@@ -65,11 +62,11 @@ final class FeedMessages {
         out.writeEndObject();
     }
 
-    private static void writeValue(JsonGenerator out, Message value) throws IOException {
+    private static void writeValue(JsonGenerator out, Message value) {
         out.writeRawValue(new String(Codecs.JSON.write(value), UTF_8));
     }
 
-    private static void writeTags(JsonGenerator out, Map<String, String> tags) throws IOException {
+    private static void writeTags(JsonGenerator out, Map<String, String> tags) {
         if (!tags.isEmpty()) {
             out.writeObjectPropertyStart("tags");
             for (Map.Entry<String, String> tag : tags.entrySet()) {

@@ -9,9 +9,7 @@ import dev.skein.server.gateway.feed.Feed.FeedPosition;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.wire.Errors;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +27,8 @@ final class PollSink implements Feed.Sink {
 
     static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(25);
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     /** Takes the one answer. */
     interface Answer {
@@ -130,7 +129,7 @@ final class PollSink implements Feed.Sink {
     }
 
     private interface Fields {
-        void write(JsonGenerator out) throws IOException;
+        void write(JsonGenerator out);
     }
 
     private void answer(Fields fields) {
@@ -154,8 +153,6 @@ final class PollSink implements Feed.Sink {
             }
             fields.write(out);
             out.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         if (feed != null) {
             feed.end();

@@ -8,10 +8,10 @@ import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.server.runtime.JsonText;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -23,7 +23,8 @@ public final class JsonCodec implements Codec {
 
     private static final byte[] NEWLINE = {'\n'};
 
-    private final JsonFactory factory = new JsonFactory();
+    private final JsonFactory factory =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     @Override
     public String subprotocol() {
@@ -80,7 +81,7 @@ public final class JsonCodec implements Codec {
                     emulation.setData(ByteString.copyFromUtf8(text));
                 }
             }
-        } catch (IOException malformed) {
+        } catch (IOException | JacksonException malformed) {
             throw new BadFrameException(malformed);
         }
         return emulation.build();
@@ -138,8 +139,6 @@ public final class JsonCodec implements Codec {
         ByteString.Output bytes = ByteString.newOutput();
         try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), bytes)) {
             out.writeString(text.toStringUtf8());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return bytes.toByteString();
     }

@@ -69,7 +69,9 @@ public final class JsonFields {
         FieldDescriptor find(MessageOrBuilder into, String name, JsonToken value);
     }
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    /** Jackson 2's defaults escape characters above U+FFFF, and keep a buffer for each thread. */
+    private static final JsonFactory FACTORY =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     private JsonFields() {}
 
@@ -168,7 +170,7 @@ public final class JsonFields {
     }
 
     /** The value's own bytes. */
-    public static ByteString raw(JsonParser parser, byte[] text) throws IOException {
+    public static ByteString raw(JsonParser parser, byte[] text) {
         int from = (int) parser.currentTokenLocation().getByteOffset();
         parser.skipChildren();
         parser.finishToken();

@@ -19,8 +19,6 @@ import dev.skein.server.config.allow.AllowList;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.runtime.outbound.BackendClient;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -437,13 +435,8 @@ class WebhookWorkerTest {
     private record Call(BackendClient.Request request, CompletableFuture<BackendClient.Result> response) {
         String messages() {
             StringJoiner names = new StringJoiner(" ");
-            try {
-                for (JsonNode message :
-                        new ObjectMapper().readTree(request.body()).at("/data/messages")) {
-                    names.add(message.get("channel").asString().replace("chat:", "") + message.get("serial"));
-                }
-            } catch (IOException malformed) {
-                throw new UncheckedIOException(malformed);
+            for (JsonNode message : new ObjectMapper().readTree(request.body()).at("/data/messages")) {
+                names.add(message.get("channel").asString().replace("chat:", "") + message.get("serial"));
             }
             return names.toString();
         }

@@ -132,7 +132,7 @@ class OpenApiIT {
     }
 
     private static void assertValid(JsonNode schema, JsonNode value) {
-        ObjectNode root = schema.deepCopy();
+        ObjectNode root = schema.asObject().deepCopy();
         root.set("components", document.get("components"));
         SchemaRegistry validators = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
         assertEquals(

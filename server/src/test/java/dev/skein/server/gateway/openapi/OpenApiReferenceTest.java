@@ -48,7 +48,7 @@ class OpenApiReferenceTest {
                 OpenApiDocument.read(TEMPLATE).at("/components/schemas/Poll"),
                 schema -> schema.get("properties").propertyNames().forEach(described::add));
         assertEquals(
-                literals(GATEWAY.resolve("feed"), "write\\w*Property\\w*\\(\\s*\"(\\w+)\""),
+                literals(GATEWAY.resolve("feed"), "write(?:\\w*Property\\w*|Name)\\(\\s*\"(\\w+)\""),
                 described,
                 "the fields of Poll in " + TEMPLATE);
     }

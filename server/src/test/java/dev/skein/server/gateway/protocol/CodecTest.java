@@ -31,6 +31,13 @@ class CodecTest {
     private final JsonCodec json = new JsonCodec();
     private final ProtobufCodec protobuf = new ProtobufCodec();
 
+    @Test
+    void aNameIsWrittenWithEscapedSurrogatesAndPlainSlashes() {
+        assertArrayEquals(
+                utf8("{\"channel\":\"ü/\\uD83D\\uDE00\"}"),
+                json.write(Push.newBuilder().setChannel("ü/😀").build()));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -72,7 +72,10 @@ public final class AgeReport {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build().writeValue(file.toFile(), json);
+        JsonMapper.builderWithJackson2Defaults()
+                .enable(SerializationFeature.INDENT_OUTPUT)
+                .build()
+                .writeValue(file.toFile(), json);
     }
 
     private static Map<String, Object> row(Finding finding) {

@@ -25,7 +25,10 @@ public record BenchReport(List<Row> rows, List<Ratio> ratios, String machine, Co
     /** Writes the file for programs. */
     public void writeJson(Path file) throws IOException {
         createFolderOf(file);
-        JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build().writeValue(file.toFile(), toJson());
+        JsonMapper.builderWithJackson2Defaults()
+                .enable(SerializationFeature.INDENT_OUTPUT)
+                .build()
+                .writeValue(file.toFile(), toJson());
     }
 
     static void createFolderOf(Path file) throws IOException {

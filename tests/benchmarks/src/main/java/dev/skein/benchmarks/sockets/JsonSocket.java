@@ -111,7 +111,7 @@ public final class JsonSocket extends SimpleChannelInboundHandler<WebSocketFrame
         }
     }
 
-    private static JsonNode parse(byte[] text, int start, int length) throws IOException {
+    private static JsonNode parse(byte[] text, int start, int length) {
         ByteBuffer line = ByteBuffer.wrap(text, start, length);
         JsonNode reply = PUSHES.getIfPresent(line);
         if (reply == null) {

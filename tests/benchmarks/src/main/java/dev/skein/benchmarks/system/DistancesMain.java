@@ -9,7 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The WAN emulator with exact distances: pure delay, no jitter and no loss, so that what is measured is the system and not chance. */
 final class DistancesMain {
@@ -22,7 +22,7 @@ final class DistancesMain {
 
     /** @param args the emulator's plan, a file; then for each pair of regions: one, the other, milliseconds of their round trip */
     public static void main(String[] args) throws IOException, InterruptedException {
-        WanPlan plan = new ObjectMapper().readValue(new File(args[0]), WanPlan.class);
+        WanPlan plan = JsonMapper.builderWithJackson2Defaults().build().readValue(new File(args[0]), WanPlan.class);
         try (WanEmulator wan = WanEmulator.start(plan, TimeSource.system())) {
             for (int i = 1; i + ARGUMENTS_A_PAIR <= args.length; i += ARGUMENTS_A_PAIR) {
                 PathSettings distance = distance(Integer.parseInt(args[i + 2]));

@@ -11,6 +11,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
 
 /**
@@ -48,7 +49,7 @@ public final class FleetProcess implements AutoCloseable {
         answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         try {
             report();
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             close();
             throw new IOException("WebSockets did not start (" + e.getMessage() + "); see " + log, e);
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The command behind {@code scripts/mutations}. Exit codes: 0 every mutation was caught by its checker, 1 one survived, 2 usage.
@@ -85,7 +85,8 @@ public final class MutationsMain implements Callable<Integer> {
         }
         System.out.print(table(runs));
         if (json != null) {
-            new ObjectMapper()
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
                     .writerWithDefaultPrettyPrinter()
                     .writeValue(
                             json.toFile(), runs.stream().map(MutantRun::toJson).toList());

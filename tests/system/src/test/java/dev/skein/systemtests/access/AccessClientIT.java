@@ -57,6 +57,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -406,7 +407,7 @@ class AccessClientIT {
     private static JsonNode json(Said said) {
         try {
             return JSON.readTree(said.out);
-        } catch (IOException noJson) {
+        } catch (JacksonException noJson) {
             throw new AssertionError(said.out, noJson);
         }
     }

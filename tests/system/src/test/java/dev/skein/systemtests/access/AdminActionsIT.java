@@ -13,7 +13,6 @@ import dev.skein.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -170,13 +169,8 @@ class AdminActionsIT {
 
     private static List<JsonNode> parse(String printed) {
         List<JsonNode> values = new ArrayList<>();
-        try {
-            for (String line :
-                    printed.lines().filter(each -> each.startsWith("{")).toList()) {
-                values.add(JSON.readTree(line));
-            }
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
+        for (String line : printed.lines().filter(each -> each.startsWith("{")).toList()) {
+            values.add(JSON.readTree(line));
         }
         return values;
     }

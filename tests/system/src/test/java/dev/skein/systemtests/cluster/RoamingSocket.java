@@ -1,6 +1,5 @@
 package dev.skein.systemtests.cluster;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -11,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -128,7 +128,7 @@ final class RoamingSocket implements AutoCloseable {
         private void received(WebSocket from, String line) {
             try {
                 reply(from, JSON.readTree(line));
-            } catch (IOException malformed) {
+            } catch (JacksonException malformed) {
                 wrong.add("malformed: " + line);
             }
         }

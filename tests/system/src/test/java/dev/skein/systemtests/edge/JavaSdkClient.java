@@ -34,8 +34,6 @@ import io.github.centrifugal.centrifuge.SubscriptionOptions;
 import io.github.centrifugal.centrifuge.TokenCallback;
 import io.github.centrifugal.centrifuge.UnauthorizedException;
 import io.github.centrifugal.centrifuge.UnsubscribedEvent;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -199,19 +197,11 @@ final class JavaSdkClient implements SdkClient {
     }
 
     private static byte[] bytes(Object data) {
-        try {
-            return JSON.writeValueAsBytes(data);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return JSON.writeValueAsBytes(data);
     }
 
     private static JsonNode json(byte[] data) {
-        try {
-            return JSON.readTree(data);
-        } catch (IOException damaged) {
-            throw new UncheckedIOException(damaged);
-        }
+        return JSON.readTree(data);
     }
 
     private final class NextToken extends ConnectionTokenGetter {

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -129,7 +130,7 @@ final class NodeJs implements AutoCloseable {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 heard(JSON.readTree(line));
             }
-        } catch (IOException ended) {
+        } catch (IOException | JacksonException ended) {
             // As when it says nothing more.
         }
         unanswered.values().forEach(each -> each.completeExceptionally(new IOException("Node.js has ended")));

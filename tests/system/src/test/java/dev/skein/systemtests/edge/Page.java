@@ -25,7 +25,7 @@ final class Page {
 
     /** Starts the browser; empty where none can be had. */
     static Optional<String> launch(NodeJs nodeJs) {
-        return Optional.ofNullable(new Page(nodeJs).ask("launch", Map.of()).stringValue());
+        return Optional.ofNullable(new Page(nodeJs).ask("launch", Map.of()).stringValue(null));
     }
 
     /**

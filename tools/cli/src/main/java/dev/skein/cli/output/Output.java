@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Prints either JSON lines or tables with aligned columns. Thread-safe: a line is never cut by another. */
 public final class Output {
@@ -112,7 +113,8 @@ public final class Output {
 
     /** Loaded on first use, because it costs a sixth of a short command. */
     private static final class Mapper {
-        static final ObjectMapper JSON = new ObjectMapper();
+        static final ObjectMapper JSON =
+                JsonMapper.builderWithJackson2Defaults().build();
     }
 
     /** Rows under headings; numbers are right-aligned. */

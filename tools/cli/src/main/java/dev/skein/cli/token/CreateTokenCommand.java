@@ -30,7 +30,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -208,9 +207,7 @@ final class CreateTokenCommand implements Callable<Integer> {
     private static ObjectNode object(String json) {
         String problem = Checks.text("--claims", Printable.excerpt(json), "a JSON object");
         try {
-            JsonNode parsed = new ObjectMapper()
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .readTree(json);
+            JsonNode parsed = new ObjectMapper().readTree(json);
             if (parsed instanceof ObjectNode object) {
                 return object;
             }

@@ -23,7 +23,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.ObjectMapper;
 
@@ -60,7 +59,7 @@ final class InspectTokenCommand implements Callable<Integer> {
     CommandSpec spec;
 
     @Override
-    public Integer call() throws JacksonException {
+    public Integer call() {
         TokenInspection inspection = inspect();
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (json) {
@@ -121,7 +120,7 @@ final class InspectTokenCommand implements Callable<Integer> {
         return fields;
     }
 
-    private static List<String> lines(TokenInspection inspection) throws JacksonException {
+    private static List<String> lines(TokenInspection inspection) {
         List<String> lines = new ArrayList<>();
         inspection
                 .refused()

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Adds and removes storage nodes, gateways and regions of the running cluster. */
 @Command(
@@ -127,7 +127,9 @@ final class ScaleCommand implements Callable<Integer> {
     private void print(LocalCluster cluster) throws IOException {
         Optional<StatusResponse> status = Optional.of(cluster.status(false));
         if (json) {
-            System.out.println(new ObjectMapper().writeValueAsString(ClusterTable.toJson(cluster.state(), status)));
+            System.out.println(JsonMapper.builderWithJackson2Defaults()
+                    .build()
+                    .writeValueAsString(ClusterTable.toJson(cluster.state(), status)));
         } else {
             System.out.print(ClusterTable.of(cluster.state(), status));
         }

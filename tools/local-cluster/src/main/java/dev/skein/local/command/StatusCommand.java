@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Shows what runs. */
 @Command(
@@ -32,7 +32,8 @@ final class StatusCommand implements Callable<Integer> {
         ClusterState state = running.state();
         Optional<StatusResponse> status = status(running, state);
         if (json) {
-            System.out.println(new ObjectMapper()
+            System.out.println(JsonMapper.builderWithJackson2Defaults()
+                    .build()
                     .writerWithDefaultPrettyPrinter()
                     .writeValueAsString(ClusterTable.toJson(state, status)));
         } else {

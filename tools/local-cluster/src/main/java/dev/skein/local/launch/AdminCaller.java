@@ -19,7 +19,9 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -30,6 +32,9 @@ final class AdminCaller implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 3;
     private static final int KEY_BYTES_MAX = 4_096;
     private static final int ANSWER_BYTES_MAX = 16 << 20;
+
+    /** What a node reads as true. */
+    private static final Set<String> TRUE = Set.of("true", "yes", "on");
 
     private final ManagedChannel channel;
 
@@ -78,11 +83,12 @@ final class AdminCaller implements AutoCloseable {
     /** The root key, or else the first configured key that the client port accepts. */
     private static Metadata credential(JsonNode access) throws IOException {
         Optional<String> key = access.has("rootKey")
-                ? Optional.of(TextFiles.read(Path.of(access.get("rootKey").asString()), KEY_BYTES_MAX))
+                ? Optional.of(TextFiles.read(Path.of(access.get("rootKey").asString("")), KEY_BYTES_MAX))
                 : access.path("apiKeys")
                         .valueStream()
-                        .filter(each -> each.path("clientPort").asBoolean())
-                        .map(each -> each.path("key").asString())
+                        .filter(each -> TRUE.contains(
+                                each.path("clientPort").asString("").toLowerCase(Locale.ROOT)))
+                        .map(each -> each.path("key").asString(""))
                         .findFirst();
         Metadata headers = new Metadata();
         key.ifPresent(secret -> headers.put(

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -53,14 +54,18 @@ public final class Certificates {
             String identity = "skein://" + state.plan().name() + "/node/" + node.region() + "/" + node.id();
             Issued own = issue(node.id(), List.of(identity));
             File file = cluster.config(node.id()).toFile();
-            JsonNode config = yaml.readTree(file);
-            ((ObjectNode) config.get("node"))
-                    .remove(List.of("transport"))
-                    .putObject("tls")
-                    .put("certificate", own.certificate().toString())
-                    .put("key", own.key().toString())
-                    .put("trust", trust().toString());
-            yaml.writeValue(file, config);
+            try {
+                JsonNode config = yaml.readTree(file);
+                ((ObjectNode) config.get("node"))
+                        .remove(List.of("transport"))
+                        .putObject("tls")
+                        .put("certificate", own.certificate().toString())
+                        .put("key", own.key().toString())
+                        .put("trust", trust().toString());
+                yaml.writeValue(file, config);
+            } catch (JacksonIOException failed) {
+                throw failed.getCause();
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.local.launch;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import dev.skein.core.Directories;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.OwnedProcess;
@@ -13,10 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,8 +32,8 @@ public final class ClusterDirectory {
     /** A holder, because every client command asks for the running cluster, and Jackson is slow to load. */
     private static final class StateJson {
         /** Records as they are: their {@code isAlive()} and the like are questions, not properties. */
-        static final ObjectMapper MAPPER = JsonMapper.builder()
-                .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+        static final ObjectMapper MAPPER = JsonMapper.builderWithJackson2Defaults()
+                .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
                 .enable(SerializationFeature.INDENT_OUTPUT)
                 .build();
     }
@@ -80,7 +82,13 @@ public final class ClusterDirectory {
         if (!Files.exists(stateFile())) {
             return Optional.empty();
         }
-        return Optional.of(StateJson.MAPPER.readValue(stateFile().toFile(), ClusterState.class));
+        try {
+            return Optional.of(StateJson.MAPPER.readValue(stateFile().toFile(), ClusterState.class));
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
+        }
     }
 
     /** The nodes' client addresses, separated by commas; empty unless the cluster is running. */
@@ -89,14 +97,14 @@ public final class ClusterDirectory {
             return Files.exists(stateFile()) && hasLiveProcess()
                     ? Optional.of(Files.readString(root.resolve("endpoints")).strip())
                     : Optional.empty();
-        } catch (IOException unreadable) {
+        } catch (IOException | JacksonException unreadable) {
             // Client commands must work without it. The cluster's own commands report the failure.
             return Optional.empty();
         }
     }
 
     /** Every client command asks, so this avoids the start-up cost of data binding. */
-    private boolean hasLiveProcess() throws IOException {
+    private boolean hasLiveProcess() {
         try (JsonParser state = new JsonFactory()
                 .createParser(ObjectReadContext.empty(), stateFile().toFile())) {
             long pid = 0;
@@ -140,7 +148,11 @@ public final class ClusterDirectory {
         Path next = root.resolve("cluster.json.next");
         Files.writeString(next, endpoints(state) + "\n");
         Files.move(next, root.resolve("endpoints"), StandardCopyOption.ATOMIC_MOVE);
-        StateJson.MAPPER.writeValue(next.toFile(), state);
+        try {
+            StateJson.MAPPER.writeValue(next.toFile(), state);
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
         Files.move(next, stateFile(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -14,7 +14,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** From a plan to addresses and files. */
@@ -100,7 +101,13 @@ public final class Layout {
         for (NodeRecord node : state.nodes()) {
             write(state, node, directory);
         }
-        new ObjectMapper().writeValue(directory.wanPlan().toFile(), wanPlan(state));
+        try {
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
+                    .writeValue(directory.wanPlan().toFile(), wanPlan(state));
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
     }
 
     /** Writes one node's configuration. A founder's describes the first cluster; any other has only seeds. */
@@ -113,7 +120,11 @@ public final class Layout {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("cluster", isFounder ? clusterPart(state) : seedsPart(state, node));
         config.put("node", nodePart);
-        new YAMLMapper().writeValue(directory.config(node.id()).toFile(), config);
+        try {
+            new YAMLMapper().writeValue(directory.config(node.id()).toFile(), config);
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
     }
 
     private static Map<String, Object> seedsPart(ClusterState state, NodeRecord node) {

@@ -16,7 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A finished drill and what was found about it. Immutable. */
 public final class DrillReport {
@@ -152,7 +153,14 @@ public final class DrillReport {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), toJson());
+        try {
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
+                    .writerWithDefaultPrettyPrinter()
+                    .writeValue(file.toFile(), toJson());
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
     }
 
     Map<String, Object> toJson() {

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IExitCodeGenerator;
+import tools.jackson.core.exc.JacksonIOException;
 
 /** What the drill, the fault tests and the benchmarks do in the same way: exit codes, directories and logging. */
 public final class Runs {
@@ -22,7 +23,8 @@ public final class Runs {
 
     /** A command line that reports an expected failure in one line: a bad argument with 2, an I/O failure with 1. */
     public static CommandLine commandLine(Object command) {
-        return new CommandLine(command).setExecutionExceptionHandler((failure, failed, parsed) -> {
+        return new CommandLine(command).setExecutionExceptionHandler((thrown, failed, parsed) -> {
+            Exception failure = thrown instanceof JacksonIOException wrapped ? wrapped.getCause() : thrown;
             if (!(failure instanceof IOException || failure instanceof IllegalArgumentException)) {
                 throw failure;
             }

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The emulator's control port: JSON over HTTP, on the JDK server's one thread.
@@ -29,7 +31,8 @@ import tools.jackson.databind.ObjectMapper;
 final class WanControl implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WanControl.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -57,7 +60,7 @@ final class WanControl implements AutoCloseable {
         control.route(
                 "POST",
                 "/remove",
-                exchange -> control.remove(body(exchange).path("name").asString()));
+                exchange -> control.remove(body(exchange).path("name").asString("")));
         control.route("GET", "/paths", exchange -> Map.of("paths", wan.paths(), "cuts", wan.cuts()));
         control.route("GET", "/proxy", exchange -> control.proxy(exchange));
         server.start();
@@ -124,13 +127,13 @@ final class WanControl implements AutoCloseable {
         return parse(exchange.getRequestBody().readNBytes(BODY_BYTES_MAX));
     }
 
-    static JsonNode parse(byte[] bytes) throws IOException {
+    static JsonNode parse(byte[] bytes) {
         JsonNode body = bytes.length == 0 ? JSON.createObjectNode() : JSON.readTree(bytes);
         Checks.check(body.isObject(), "body", body.getNodeType(), "a JSON object");
         return body;
     }
 
-    static Place place(JsonNode body) throws IOException {
+    static Place place(JsonNode body) {
         return JSON.treeToValue(body, Place.class);
     }
 
@@ -147,7 +150,7 @@ final class WanControl implements AutoCloseable {
         try {
             Checks.check(exchange.getRequestMethod().equals(method), "method", exchange.getRequestMethod(), method);
             answer(exchange, 200, command.run(exchange));
-        } catch (IllegalArgumentException | IOException e) {
+        } catch (IllegalArgumentException | IOException | JacksonException e) {
             LOG.warn("refused {}: {}", asked, e.getMessage());
             answer(exchange, 400, Map.of("error", String.valueOf(e.getMessage())));
         }

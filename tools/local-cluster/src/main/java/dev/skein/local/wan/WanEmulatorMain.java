@@ -8,7 +8,9 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The emulator as a process of its own. Ends on SIGTERM; exit codes: 0 ok, 1 failed, 2 usage. */
 @Command(
@@ -40,13 +42,17 @@ public final class WanEmulatorMain implements Callable<Integer> {
             System.out.println("ready control=127.0.0.1:" + control.address().getPort());
             stop.await();
             return 0;
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException | JacksonException e) {
             System.err.println("wan-emulator: " + e.getMessage());
             return 1;
         }
     }
 
     private static WanPlan read(Path file) throws IOException {
-        return new ObjectMapper().readValue(file.toFile(), WanPlan.class);
+        try {
+            return JsonMapper.builderWithJackson2Defaults().build().readValue(file.toFile(), WanPlan.class);
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
     }
 }

@@ -12,13 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** An emulator in another process, through its control port. Closing it leaves the emulator running. */
 public final class WanRemote implements Wan {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final URI base;
@@ -104,6 +107,8 @@ public final class WanRemote implements Wan {
                 throw new IOException(answer.path("error").asString());
             }
             return answer;
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while asking the WAN emulator", e);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -103,6 +104,15 @@ class LayoutTest {
         new ObjectMapper().writeValue(file, json);
 
         assertEquals(state, directory.require());
+    }
+
+    @Test
+    void aTruncatedStateFileIsAnIoFailureThatClientCommandsIgnore() throws IOException {
+        ClusterDirectory directory = new ClusterDirectory(data);
+        Files.writeString(data.resolve("cluster.json"), "{\"plan\":");
+
+        assertThrows(IOException.class, directory::read);
+        assertEquals(Optional.empty(), directory.runningEndpoints());
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.io.IOException;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** What the emulator is told, and asked to connect to, with any content. */
@@ -24,7 +24,7 @@ final class WanFuzzTest {
                 WanControl.changed(PathSettings.NONE, body);
                 WanControl.cut(body);
             }
-        } catch (IOException | IllegalArgumentException refused) {
+        } catch (JacksonException | IllegalArgumentException refused) {
             return;
         }
     }

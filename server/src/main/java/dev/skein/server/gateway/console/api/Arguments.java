@@ -2,11 +2,11 @@ package dev.skein.server.gateway.console.api;
 
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -15,9 +15,8 @@ import tools.jackson.databind.ObjectReader;
 /** The JSON object of a request. A field of the wrong type causes an {@link IllegalArgumentException}. */
 final class Arguments {
 
-    private static final ObjectReader JSON = new ObjectMapper()
-            .reader()
-            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+    private static final ObjectReader JSON =
+            new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
     private final JsonNode fields;
 
@@ -28,7 +27,7 @@ final class Arguments {
     static Arguments parse(byte[] body) {
         try {
             return of("request body", body.length == 0 ? JSON.createObjectNode() : JSON.readTree(body));
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             throw new IllegalArgumentException(Checks.text("request body", "malformed", "a JSON object"), malformed);
         }
     }

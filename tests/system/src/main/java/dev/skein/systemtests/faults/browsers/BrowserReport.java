@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The checkers' verdicts on a {@link BrowserRun}, and the pauses of both kinds of client. */
 record BrowserReport(FaultPlan plan, List<Verdict> verdicts, List<Pauses> pauses, List<String> problems)
@@ -90,6 +90,9 @@ record BrowserReport(FaultPlan plan, List<Verdict> verdicts, List<Pauses> pauses
         json.put("pauses", pauses);
         json.put("problems", problems);
         Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), json);
+        JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(file.toFile(), json);
     }
 }

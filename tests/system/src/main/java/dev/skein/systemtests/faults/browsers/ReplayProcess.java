@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -43,11 +42,7 @@ public final class ReplayProcess implements AutoCloseable {
     }
 
     public void send(ObjectNode command) {
-        try {
-            commands.println(JSON.writeValueAsString(command));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        commands.println(JSON.writeValueAsString(command));
     }
 
     private void read(Consumer<JsonNode> events, Consumer<String> problems) {

@@ -126,7 +126,7 @@ final class FeedReader implements Reader {
             positions.put(room, result.path("position").asString());
         }
 
-        private void dispatch() throws JacksonException {
+        private void dispatch() {
             String name = event.getOrDefault("event", "message");
             String data = event.getOrDefault("data", "");
             if (name.equals("refused")) {

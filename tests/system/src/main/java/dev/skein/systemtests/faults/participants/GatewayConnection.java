@@ -1,7 +1,5 @@
 package dev.skein.systemtests.faults.participants;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -75,19 +73,14 @@ final class GatewayConnection implements WebSocket.Listener {
     }
 
     private void receive(String line) {
-        try {
-            JsonNode reply = JSON.readTree(line);
-            if (reply.has("id")) {
-                Objects.requireNonNull(unanswered.remove(reply.path("id").asInt()))
-                        .accept(reply);
-            } else if (reply.has("push")) {
-                pushes.accept(reply.path("push"));
-            } else {
-                // A ping.
-                send("{}");
-            }
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
+        JsonNode reply = JSON.readTree(line);
+        if (reply.has("id")) {
+            Objects.requireNonNull(unanswered.remove(reply.path("id").asInt())).accept(reply);
+        } else if (reply.has("push")) {
+            pushes.accept(reply.path("push"));
+        } else {
+            // A ping.
+            send("{}");
         }
     }
 

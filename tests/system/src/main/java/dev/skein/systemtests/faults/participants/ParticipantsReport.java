@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The result of a run with participants. */
 public record ParticipantsReport(FaultPlan plan, List<Verdict> verdicts, List<FaultWindow> faults)
@@ -51,6 +51,9 @@ public record ParticipantsReport(FaultPlan plan, List<Verdict> verdicts, List<Fa
         json.put("verdicts", verdicts.stream().map(Verdict::toJson).toList());
         json.put("replay", replay());
         Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), json);
+        JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(file.toFile(), json);
     }
 }

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The result of a recovery run.
@@ -72,7 +72,10 @@ public record RecoveryReport(FaultPlan plan, List<Verdict> verdicts, int acknowl
         json.put("problems", problems());
         json.put("replay", replay());
         Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), json);
+        JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(file.toFile(), json);
     }
 
     private List<String> problems() {

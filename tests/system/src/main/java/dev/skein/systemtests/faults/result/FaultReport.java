@@ -25,7 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A finished run and what was found about it. Immutable. */
 public final class FaultReport {
@@ -184,7 +184,10 @@ public final class FaultReport {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), toJson());
+        JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(file.toFile(), toJson());
     }
 
     private Map<String, Object> toJson() {

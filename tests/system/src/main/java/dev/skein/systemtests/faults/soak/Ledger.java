@@ -2,7 +2,6 @@ package dev.skein.systemtests.faults.soak;
 
 import com.google.common.math.Quantiles;
 import dev.skein.systemtests.faults.soak.Findings.Rule;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -200,7 +200,7 @@ final class Ledger {
     static JsonNode parse(String json) {
         try {
             return JSON.readTree(json);
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             return JSON.createObjectNode().put("id", -1);
         }
     }
@@ -212,11 +212,11 @@ final class Ledger {
             findings.check(Rule.COMMITTED, known == null || known.text == null, () -> known + " has lost its payload");
             return;
         }
-        int id = payload.path("id").asInt();
+        int id = payload.path("id").asInt(0);
         boolean published = id >= 0
                 && id < sent.size()
                 && sent.get(id).channel.equals(channel)
-                && payload.path("text").asString().equals(sent.get(id).text);
+                && payload.path("text").asString("").equals(sent.get(id).text);
         findings.check(Rule.COMMITTED, published, () -> channel + " #" + serial + " was not published like this");
         if (published) {
             place(sent.get(id), serial);

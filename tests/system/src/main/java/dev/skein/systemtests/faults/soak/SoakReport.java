@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The verdicts and plots of a soak run. */
 record SoakReport(
@@ -77,7 +77,10 @@ record SoakReport(
         json.put("plots", plots);
         json.put("replay", replay());
         Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), json);
+        JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(file.toFile(), json);
     }
 
     private boolean keptGuarantees() {
