@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.cli.certificates.CertificateAuthority;
 import dev.skein.cli.certificates.CertificateRequest;
 import dev.skein.cli.certificates.CertifiedKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,6 +25,7 @@ import java.util.List;
 import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** A real etcd, API server and controller manager on a loopback address. */
 final class ControlPlane {
@@ -90,11 +89,7 @@ final class ControlPlane {
     JsonNode call(String method, String path, String yaml) {
         HttpResponse<String> response = send(method, path, yaml);
         assertTrue(response.statusCode() < 300, response::body);
-        try {
-            return DeployFiles.JSON.readTree(response.body());
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        return DeployFiles.JSON.readTree(response.body());
     }
 
     /** @param path absolute, or a core resource of the namespace */

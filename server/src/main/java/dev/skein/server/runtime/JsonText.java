@@ -1,15 +1,16 @@
 package dev.skein.server.runtime;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * What counts as JSON. The gateway and the namespace option {@code payload} share this definition, so a payload that a
@@ -19,7 +20,7 @@ public final class JsonText {
     /** Nesting depth of objects and arrays. Reached: the text is refused without reading further. */
     public static final int DEPTH_MAX = 128;
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    private static final JsonFactory FACTORY = JsonFactory.builderWithJackson2Defaults()
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
             .build();
@@ -27,7 +28,8 @@ public final class JsonText {
     private JsonText() {}
 
     /**
-     * Opens a parser for UTF-8. On its own, Jackson would also detect UTF-16 and UTF-32, which no client reads.
+     * Opens a parser for UTF-8. On its own, Jackson would also detect UTF-16 and UTF-32, which no client reads. The
+     * parser throws the unchecked {@link JacksonException} for malformed JSON.
      *
      * @throws IOException if the text is in another encoding or starts with a byte order mark
      */
@@ -43,7 +45,7 @@ public final class JsonText {
                 throw new IOException("text with a NUL byte");
             }
         }
-        return FACTORY.createParser(text);
+        return FACTORY.createParser(ObjectReadContext.empty(), text);
     }
 
     /** Whether the text starts with the UTF-8 byte order mark, which is three bytes long. */
@@ -67,7 +69,7 @@ public final class JsonText {
                 return "more than one JSON value";
             }
             return objectOnly && first != JsonToken.START_OBJECT ? "JSON that is not an object" : null;
-        } catch (IOException invalid) {
+        } catch (IOException | JacksonException invalid) {
             return describe(invalid);
         }
     }
@@ -81,8 +83,8 @@ public final class JsonText {
                     : "JSON with a number of over " + StreamReadConstraints.DEFAULT_MAX_NUM_LEN
                             + " digits or a name of over " + StreamReadConstraints.DEFAULT_MAX_NAME_LEN + " characters";
         }
-        if (failure instanceof JsonProcessingException invalid) {
-            JsonLocation at = invalid.getLocation();
+        if (failure instanceof JacksonException invalid) {
+            TokenStreamLocation at = invalid.getLocation();
             return "invalid JSON" + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr());
         }
         return message;

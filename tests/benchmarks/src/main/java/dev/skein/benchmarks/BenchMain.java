@@ -1,6 +1,5 @@
 package dev.skein.benchmarks;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.skein.benchmarks.age.AgeBench;
 import dev.skein.benchmarks.age.AgePlan;
 import dev.skein.benchmarks.age.AgeReport;
@@ -42,6 +41,7 @@ import org.slf4j.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The command behind {@code scripts/bench}. Exit codes: 0 every row was measured, 1 one failed, 2 usage. */
 @Command(
@@ -322,7 +322,8 @@ public final class BenchMain implements Callable<Integer> {
         System.out.print(BackupBench.table(rounds));
         if (json != null) {
             Files.createDirectories(json.toAbsolutePath().getParent());
-            new JsonMapper()
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
                     .writeValue(
                             json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rounds));
             System.out.println("json: " + json);

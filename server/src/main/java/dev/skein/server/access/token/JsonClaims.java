@@ -1,16 +1,19 @@
 package dev.skein.server.access.token;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import java.util.Base64;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Claims that hold values of applications. */
 final class JsonClaims {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Jackson 2's defaults write a character above U+FFFF as two escapes, which clients receive byte for byte. */
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     private JsonClaims() {}
 
@@ -36,7 +39,7 @@ final class JsonClaims {
         Object value = claims.get(json);
         try {
             return value == null ? ByteString.EMPTY : ByteString.copyFrom(JSON.writeValueAsBytes(value));
-        } catch (JsonProcessingException tooDeep) {
+        } catch (JacksonException tooDeep) {
             throw malformed(json, "a JSON value");
         }
     }

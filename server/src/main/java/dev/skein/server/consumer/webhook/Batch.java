@@ -2,8 +2,6 @@ package dev.skein.server.consumer.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -20,8 +18,6 @@ import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.RoomChanges;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -29,6 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The content of one request. Its messages and gaps have the fields that {@code skein consume --json} prints.
@@ -37,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * have the same {@code webhook-id} on every attempt and from every node, and a new one after the group is reset.
  */
 final class Batch {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builderWithJackson2Defaults().build();
     private static final int ID_HEX_DIGITS = 32;
 
     private final List<Leased> items;
@@ -89,33 +89,32 @@ final class Batch {
                 .max()
                 .orElse(nowMillis);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), bytes)) {
             json.writeStartObject();
-            json.writeStringField("type", "skein.messages");
-            json.writeStringField("timestamp", Instant.ofEpochMilli(timeMillis).toString());
-            json.writeObjectFieldStart("data");
-            json.writeStringField("group", group);
-            json.writeArrayFieldStart("messages");
+            json.writeStringProperty("type", "skein.messages");
+            json.writeStringProperty(
+                    "timestamp", Instant.ofEpochMilli(timeMillis).toString());
+            json.writeObjectPropertyStart("data");
+            json.writeStringProperty("group", group);
+            json.writeArrayPropertyStart("messages");
             for (int i = 0; i < items.size(); i++) {
                 writeItem(json, ids.get(i), items.get(i));
             }
             json.writeEndArray();
             json.writeEndObject();
             json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
     }
 
-    private static void writeItem(JsonGenerator json, String id, Leased item) throws IOException {
+    private static void writeItem(JsonGenerator json, String id, Leased item) {
         Delivery delivery = item.delivery();
         json.writeStartObject();
-        json.writeStringField("type", delivery.hasMessage() ? "message" : "gap");
-        json.writeStringField("id", id);
-        json.writeStringField("channel", delivery.getChannel());
-        json.writeNumberField("epoch", item.epoch());
-        json.writeStringField("epochString", Long.toUnsignedString(item.epoch()));
+        json.writeStringProperty("type", delivery.hasMessage() ? "message" : "gap");
+        json.writeStringProperty("id", id);
+        json.writeStringProperty("channel", delivery.getChannel());
+        json.writeNumberProperty("epoch", item.epoch());
+        json.writeStringProperty("epochString", Long.toUnsignedString(item.epoch()));
         if (delivery.hasMessage()) {
             writeMessage(json, delivery.getMessage());
         } else {
@@ -124,14 +123,15 @@ final class Batch {
         json.writeEndObject();
     }
 
-    private static void writeMessage(JsonGenerator json, StoredMessage message) throws IOException {
+    private static void writeMessage(JsonGenerator json, StoredMessage message) {
         MessageBody body = message.getBody();
-        json.writeNumberField("serial", message.getSerial());
-        json.writeNumberField("shardSerial", message.getShardSerial());
-        json.writeStringField("time", Instant.ofEpochMilli(message.getTimeMs()).toString());
-        json.writeStringField("messageId", body.getMessageId().isEmpty() ? null : body.getMessageId());
+        json.writeNumberProperty("serial", message.getSerial());
+        json.writeNumberProperty("shardSerial", message.getShardSerial());
+        json.writeStringProperty(
+                "time", Instant.ofEpochMilli(message.getTimeMs()).toString());
+        json.writeStringProperty("messageId", body.getMessageId().isEmpty() ? null : body.getMessageId());
         if (!body.getKey().isEmpty()) {
-            json.writeStringField("key", body.getKey());
+            json.writeStringProperty("key", body.getKey());
         }
         Optional<ClientInfo> author = Authors.of(body);
         if (author.isPresent()) {
@@ -144,12 +144,12 @@ final class Batch {
         writeBytes(json, body.getPayload());
     }
 
-    private static void writeChange(JsonGenerator json, Change change) throws IOException {
-        json.writeObjectFieldStart("change");
-        json.writeStringField("kind", ChangeKinds.word(change.getKind()));
-        json.writeNumberField("target", change.getTarget());
-        json.writeStringField("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
-        json.writeBooleanField("moderator", change.getModerator());
+    private static void writeChange(JsonGenerator json, Change change) {
+        json.writeObjectPropertyStart("change");
+        json.writeStringProperty("kind", ChangeKinds.word(change.getKind()));
+        json.writeNumberProperty("target", change.getTarget());
+        json.writeStringProperty("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
+        json.writeBooleanProperty("moderator", change.getModerator());
         if (change.hasRoom()) {
             writeRoomChange(json, change.getRoom());
         }
@@ -157,37 +157,37 @@ final class Batch {
     }
 
     /** With the gateway's names. */
-    private static void writeRoomChange(JsonGenerator json, RoomChange change) throws IOException {
-        json.writeObjectFieldStart("room");
-        json.writeStringField("action", RoomChanges.word(change.getAction()));
+    private static void writeRoomChange(JsonGenerator json, RoomChange change) {
+        json.writeObjectPropertyStart("room");
+        json.writeStringProperty("action", RoomChanges.word(change.getAction()));
         if (!change.getUser().isEmpty()) {
-            json.writeStringField("user", change.getUser());
+            json.writeStringProperty("user", change.getUser());
         }
         if (RoomChanges.isKnown(change.getRole())) {
-            json.writeStringField("role", RoomChanges.word(change.getRole()));
+            json.writeStringProperty("role", RoomChanges.word(change.getRole()));
         }
         if (change.getMuteMs() != 0) {
-            json.writeNumberField("mute_ms", change.getMuteMs());
+            json.writeNumberProperty("mute_ms", change.getMuteMs());
         }
         if (change.hasOpen()) {
-            json.writeBooleanField("open", change.getOpen());
+            json.writeBooleanProperty("open", change.getOpen());
         }
         if (change.hasHideHistory()) {
-            json.writeBooleanField("hide_history", change.getHideHistory());
+            json.writeBooleanProperty("hide_history", change.getHideHistory());
         }
         if (!change.getDescription().isEmpty()) {
-            json.writeFieldName("description");
+            json.writeName("description");
             json.writeRawValue(change.getDescription());
         }
         json.writeEndObject();
     }
 
-    private static void writeAuthor(JsonGenerator json, ClientInfo author) throws IOException {
-        json.writeObjectFieldStart("author");
-        json.writeStringField("user", author.getUser());
-        json.writeStringField("client", author.getClient());
-        json.writeStringField("info", text(author.getConnInfo()));
-        json.writeStringField("channelInfo", text(author.getChanInfo()));
+    private static void writeAuthor(JsonGenerator json, ClientInfo author) {
+        json.writeObjectPropertyStart("author");
+        json.writeStringProperty("user", author.getUser());
+        json.writeStringProperty("client", author.getClient());
+        json.writeStringProperty("info", text(author.getConnInfo()));
+        json.writeStringProperty("channelInfo", text(author.getChanInfo()));
         json.writeEndObject();
     }
 
@@ -196,39 +196,39 @@ final class Batch {
     }
 
     /** An object cannot hold a repeated key or a binary value, so such headers are also written as a list. */
-    private static void writeHeaders(JsonGenerator json, List<Header> headers) throws IOException {
+    private static void writeHeaders(JsonGenerator json, List<Header> headers) {
         Map<String, ByteString> byKey = new LinkedHashMap<>();
         headers.forEach(header -> byKey.put(header.getKey(), header.getValue()));
-        json.writeObjectFieldStart("headers");
+        json.writeObjectPropertyStart("headers");
         for (Map.Entry<String, ByteString> header : byKey.entrySet()) {
-            json.writeStringField(header.getKey(), text(header.getValue()));
+            json.writeStringProperty(header.getKey(), text(header.getValue()));
         }
         json.writeEndObject();
         if (byKey.size() == headers.size() && byKey.values().stream().allMatch(ByteString::isValidUtf8)) {
             return;
         }
-        json.writeArrayFieldStart("headerList");
+        json.writeArrayPropertyStart("headerList");
         for (Header header : headers) {
             json.writeStartObject();
-            json.writeStringField("key", header.getKey());
+            json.writeStringProperty("key", header.getKey());
             writeBytes(json, header.getValue());
             json.writeEndObject();
         }
         json.writeEndArray();
     }
 
-    private static void writeBytes(JsonGenerator json, ByteString bytes) throws IOException {
+    private static void writeBytes(JsonGenerator json, ByteString bytes) {
         if (bytes.isValidUtf8()) {
-            json.writeStringField("text", bytes.toStringUtf8());
+            json.writeStringProperty("text", bytes.toStringUtf8());
         } else {
-            json.writeNullField("text");
-            json.writeStringField("base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+            json.writeNullProperty("text");
+            json.writeStringProperty("base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
         }
     }
 
-    private static void writeGap(JsonGenerator json, GroupGap gap) throws IOException {
-        json.writeNumberField("firstSerial", gap.getFirstSerial());
-        json.writeNumberField("lastSerial", gap.getLastSerial());
-        json.writeStringField("cause", gap.getCause().name().replace("GAP_CAUSE_", ""));
+    private static void writeGap(JsonGenerator json, GroupGap gap) {
+        json.writeNumberProperty("firstSerial", gap.getFirstSerial());
+        json.writeNumberProperty("lastSerial", gap.getLastSerial());
+        json.writeStringProperty("cause", gap.getCause().name().replace("GAP_CAUSE_", ""));
     }
 }

@@ -2,8 +2,6 @@ package dev.skein.server.gateway.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import dev.skein.proto.client.v1.MessageBody;
@@ -13,66 +11,66 @@ import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.messaging.publish.PublishCheck;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** A message as JSON for {@code /poll} and {@code /events}, with its author and its change. */
 final class FeedMessages {
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     private FeedMessages() {}
 
     static String text(TailMessage message, long epoch) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
+        try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             write(out, message, epoch);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return text.toString();
     }
 
-    static void write(JsonGenerator out, TailMessage message, long epoch) throws IOException {
+    static void write(JsonGenerator out, TailMessage message, long epoch) {
         Publication publication = Publications.carried(Publications.of(message, epoch), Codecs.JSON);
         byte[] data = publication.getData().toByteArray();
         out.writeStartObject();
-        out.writeNumberField("offset", message.serial());
-        out.writeNumberField("time", message.timeMillis());
+        out.writeNumberProperty("offset", message.serial());
+        out.writeNumberProperty("time", message.timeMillis());
         if (Codecs.JSON.carries(data)) {
-            out.writeFieldName("data");
+            out.writeName("data");
             out.writeRawValue(publication.getData().toStringUtf8());
         } else {
-            out.writeBinaryField("b64data", data);
+            out.writeBinaryProperty("b64data", data);
         }
         if (publication.hasInfo()) {
-            out.writeFieldName("info");
+            out.writeName("info");
             writeValue(out, publication.getInfo());
         }
         MessageBody body = message.stored().getBody();
         if (body.hasChange()) {
-            out.writeFieldName("change");
+            out.writeName("change");
             writeValue(out, ApiChanges.written(body.getChange()));
         }
         if (!publication.getKey().isEmpty()) {
-            out.writeStringField("key", publication.getKey());
+            out.writeStringProperty("key", publication.getKey());
         }
         writeTags(
                 out, Maps.filterKeys(publication.getTagsMap(), tag -> !tag.startsWith(PublishCheck.RESERVED_HEADERS)));
         out.writeEndObject();
     }
 
-    private static void writeValue(JsonGenerator out, Message value) throws IOException {
+    private static void writeValue(JsonGenerator out, Message value) {
         out.writeRawValue(new String(Codecs.JSON.write(value), UTF_8));
     }
 
-    private static void writeTags(JsonGenerator out, Map<String, String> tags) throws IOException {
+    private static void writeTags(JsonGenerator out, Map<String, String> tags) {
         if (!tags.isEmpty()) {
-            out.writeObjectFieldStart("tags");
+            out.writeObjectPropertyStart("tags");
             for (Map.Entry<String, String> tag : tags.entrySet()) {
-                out.writeStringField(tag.getKey(), tag.getValue());
+                out.writeStringProperty(tag.getKey(), tag.getValue());
             }
             out.writeEndObject();
         }

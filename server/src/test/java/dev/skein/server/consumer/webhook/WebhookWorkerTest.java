@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.GroupSpec;
@@ -21,8 +19,6 @@ import dev.skein.server.config.allow.AllowList;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.runtime.outbound.BackendClient;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,6 +30,8 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A worker on a manual clock, without a network. {@code a1} stands for serial 1 of the channel {@code a}. */
 class WebhookWorkerTest {
@@ -437,13 +435,8 @@ class WebhookWorkerTest {
     private record Call(BackendClient.Request request, CompletableFuture<BackendClient.Result> response) {
         String messages() {
             StringJoiner names = new StringJoiner(" ");
-            try {
-                for (JsonNode message :
-                        new ObjectMapper().readTree(request.body()).at("/data/messages")) {
-                    names.add(message.get("channel").asText().replace("chat:", "") + message.get("serial"));
-                }
-            } catch (IOException malformed) {
-                throw new UncheckedIOException(malformed);
+            for (JsonNode message : new ObjectMapper().readTree(request.body()).at("/data/messages")) {
+                names.add(message.get("channel").asString().replace("chat:", "") + message.get("serial"));
             }
             return names.toString();
         }

@@ -1,13 +1,13 @@
 package dev.skein.benchmarks.report;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Everything a run found out.
@@ -25,7 +25,10 @@ public record BenchReport(List<Row> rows, List<Ratio> ratios, String machine, Co
     /** Writes the file for programs. */
     public void writeJson(Path file) throws IOException {
         createFolderOf(file);
-        JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build().writeValue(file.toFile(), toJson());
+        JsonMapper.builderWithJackson2Defaults()
+                .enable(SerializationFeature.INDENT_OUTPUT)
+                .build()
+                .writeValue(file.toFile(), toJson());
     }
 
     static void createFolderOf(Path file) throws IOException {

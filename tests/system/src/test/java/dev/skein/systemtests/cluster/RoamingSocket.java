@@ -1,8 +1,5 @@
 package dev.skein.systemtests.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -13,6 +10,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A client of the edge that follows one channel over a WebSocket. Told to connect anew, it takes the next address, as a load balancer would,
@@ -128,7 +128,7 @@ final class RoamingSocket implements AutoCloseable {
         private void received(WebSocket from, String line) {
             try {
                 reply(from, JSON.readTree(line));
-            } catch (IOException malformed) {
+            } catch (JacksonException malformed) {
                 wrong.add("malformed: " + line);
             }
         }
@@ -150,7 +150,7 @@ final class RoamingSocket implements AutoCloseable {
         private void subscribed(JsonNode result) {
             if (offset < 0) {
                 offset = result.path("offset").asLong();
-                epoch = result.path("epoch").asText();
+                epoch = result.path("epoch").asString();
             } else if (!result.path("recovered").asBoolean()) {
                 wrong.add("not recovered after " + offset + ": " + result);
             }

@@ -2,9 +2,6 @@ package dev.skein.systemtests.edge;
 
 import static dev.skein.core.testing.Eventually.TIMEOUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.centrifugal.centrifuge.Client;
 import io.github.centrifugal.centrifuge.ClientInfo;
 import io.github.centrifugal.centrifuge.ConnectedEvent;
@@ -37,8 +34,6 @@ import io.github.centrifugal.centrifuge.SubscriptionOptions;
 import io.github.centrifugal.centrifuge.TokenCallback;
 import io.github.centrifugal.centrifuge.UnauthorizedException;
 import io.github.centrifugal.centrifuge.UnsubscribedEvent;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +43,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client of the Java SDK, in this process. */
 final class JavaSdkClient implements SdkClient {
@@ -115,7 +113,7 @@ final class JavaSdkClient implements SdkClient {
                 .withReverse(asked.path("reverse").asBoolean());
         if (asked.has("since")) {
             options.withSince(new StreamPosition(
-                    asked.at("/since/offset").asLong(), asked.at("/since/epoch").asText()));
+                    asked.at("/since/offset").asLong(), asked.at("/since/epoch").asString()));
         }
         return JavaSdkClient.<HistoryResult>ask(callback -> sdk.history(channel, options.build(), callback), page -> {
             ObjectNode result = JSON.createObjectNode().put("offset", page.getOffset());
@@ -199,19 +197,11 @@ final class JavaSdkClient implements SdkClient {
     }
 
     private static byte[] bytes(Object data) {
-        try {
-            return JSON.writeValueAsBytes(data);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return JSON.writeValueAsBytes(data);
     }
 
     private static JsonNode json(byte[] data) {
-        try {
-            return JSON.readTree(data);
-        } catch (IOException damaged) {
-            throw new UncheckedIOException(damaged);
-        }
+        return JSON.readTree(data);
     }
 
     private final class NextToken extends ConnectionTokenGetter {

@@ -1,7 +1,5 @@
 package dev.skein.local.wan;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,11 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** An emulator in another process, through its control port. Closing it leaves the emulator running. */
 public final class WanRemote implements Wan {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final URI base;
@@ -101,9 +104,11 @@ public final class WanRemote implements Wan {
             HttpResponse<byte[]> response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
             JsonNode answer = JSON.readTree(response.body());
             if (response.statusCode() != 200) {
-                throw new IOException(answer.path("error").asText());
+                throw new IOException(answer.path("error").asString());
             }
             return answer;
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while asking the WAN emulator", e);

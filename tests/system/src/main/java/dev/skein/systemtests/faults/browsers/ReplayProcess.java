@@ -2,18 +2,17 @@ package dev.skein.systemtests.faults.browsers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Node.js with {@code test/replay.js} of client-js. Commands and events are lines of JSON. Thread-safe. */
 public final class ReplayProcess implements AutoCloseable {
@@ -43,11 +42,7 @@ public final class ReplayProcess implements AutoCloseable {
     }
 
     public void send(ObjectNode command) {
-        try {
-            commands.println(JSON.writeValueAsString(command));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        commands.println(JSON.writeValueAsString(command));
     }
 
     private void read(Consumer<JsonNode> events, Consumer<String> problems) {

@@ -1,6 +1,5 @@
 package dev.skein.systemtests.faults.participants;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.local.check.ParticipationHolds.FaultWindow;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.report.Lines;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The result of a run with participants. */
 public record ParticipantsReport(FaultPlan plan, List<Verdict> verdicts, List<FaultWindow> faults)
@@ -51,6 +51,9 @@ public record ParticipantsReport(FaultPlan plan, List<Verdict> verdicts, List<Fa
         json.put("verdicts", verdicts.stream().map(Verdict::toJson).toList());
         json.put("replay", replay());
         Files.createDirectories(file.toAbsolutePath().resolveSibling("."));
-        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), json);
+        JsonMapper.builderWithJackson2Defaults()
+                .build()
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(file.toFile(), json);
     }
 }
