@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Starts a cluster and waits until it is of use. */
 @Command(
@@ -162,7 +163,7 @@ final class UpCommand implements Callable<Integer> {
     static Map<String, Object> settings(Path file) {
         try {
             Map<String, Object> keys =
-                    Yaml11Schema.mapper().readValue(TextFiles.read(file, CONFIG_BYTES_MAX), new TypeReference<>() {});
+                    new YAMLMapper().readValue(TextFiles.read(file, CONFIG_BYTES_MAX), new TypeReference<>() {});
             Checks.check(keys != null && !keys.containsValue(null), "--node-config", file, "keys that have values");
             return keys;
         } catch (JacksonException malformed) {

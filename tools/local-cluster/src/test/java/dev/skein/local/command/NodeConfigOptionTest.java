@@ -18,22 +18,17 @@ class NodeConfigOptionTest {
     Path directory;
 
     @Test
-    void plainScalarsHaveTheTypesOfYaml11() throws IOException {
+    void whatIsNoJsonNumberReachesTheNodeAsItWasWritten() throws IOException {
         assertEquals(
-                Map.of("values", List.of(8, "089", 31, 1_000, true, "010")),
-                settings("values: [010, 089, 0x1F, 1_000, True, '010']"));
+                Map.of("values", List.of("010", "off", "1_000", 8, true)),
+                settings("values: [010, off, 1_000, 8, true]"));
     }
 
     @Test
-    void theLastOfTwoEqualKeysWins() throws IOException {
-        assertEquals(Map.of("a", 2), settings("a: 1\na: 2\n"));
-    }
-
-    @Test
-    void aTildeIsNoValue() {
+    void aKeyNeedsAValue() {
         assertEquals(
                 "--node-config: " + directory.resolve("node.yaml") + " (expected: keys that have values)",
-                refusal("a: ~"));
+                refusal("a:"));
     }
 
     @Test
