@@ -1,5 +1,7 @@
 package dev.skein.dist;
 
+import java.time.Duration;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -181,6 +183,8 @@ class ArchiveIT {
                 "ActiveProcessorCount = 3")) {
             assertTrue(flags.contains(" " + flag + " "), flag);
         }
+        String larger = "SKEIN_JAVA_OPTS='-XX:MaxRAMPercentage=70.0 -XX:+PrintFlagsFinal -version' skein server";
+        assertTrue(installation.run(0, "SKEIN_MEMORY_MIB=1000 " + larger).replaceAll(" +", " ").contains(" MaxHeapSize = " + 700 * MEBIBYTE));
         installation.run(0, "SKEIN_MEMORY_MIB=4000 SKEIN_JAVA_OPTS='-Xmx128m -version' skein server");
         installation.run(0, "SKEIN_MEMORY_MIB=500 SKEIN_JAVA_OPTS='-Xms256m -version' skein server");
         assertTrue(
@@ -214,29 +218,38 @@ class ArchiveIT {
     }
 
     @Test
-    void commandsWriteTheirArchivesAndReplaceACorruptOne() throws IOException {
+    void commandsWriteTheirArchivesAndIgnoreACorruptOne() throws IOException {
         int port = freePort();
         String cached = "unset SKEIN_CACHE; export SKEIN_ENDPOINTS=127.0.0.1:" + port + "\n";
-        String source = "SKEIN_JAVA_OPTS=-Xlog:class+load skein %s | grep -E '%s source'\n";
+        String source = cached + "SKEIN_JAVA_OPTS=-Xlog:class+load skein %s | grep -E '%s source'\n";
         String publish = source.formatted("publish room hello", "SkeinMain");
+        String help = source.formatted("dev --help", "DevMain");
         try (Shell dev = installation.start(cached + "exec skein dev --port " + port)) {
             dev.awaitOutput(READY);
-            installation.run(0, cached + "skein publish --help; test -z \"$(ls ~/.cache/skein/*)\"");
-            assertTrue(installation.run(0, cached + publish).contains("source: file:"));
-            assertTrue(installation.run(0, cached + publish).contains("source: shared objects file"));
+            installation.run(2, cached + "skein publish --misspelt");
+            assertTrue(installation.run(0, publish).contains("source: file:"));
+            installation.run(0, "test ! -e ~/.cache/skein/classes-*/client.tried");
+            awaitArchive(publish);
 
             installation.run(0, """
                     archive=$(echo ~/.cache/skein/classes-*/client.jsa)
                     chmod u+w "$archive"
                     dd if=/dev/zero of="$archive" bs=1048576 seek=1 count=8 conv=notrunc
                     """);
-            assertTrue(installation.run(0, cached + publish).contains("source: file:"));
-            assertTrue(installation.run(0, cached + publish).contains("source: shared objects file"));
+            assertTrue(installation.run(0, publish).contains("source: file:"));
+
+            String withoutRoom = cached + "ulimit -f 1000; SKEIN_CACHE=$PWD/small skein publish room a --json";
+            for (int i = 0; i < 2; i++) {
+                assertEquals(1, installation.run(0, withoutRoom).lines().count());
+            }
             dev.close();
             assertEquals(0, dev.waitForExit());
         }
-        String loaded = installation.run(0, cached + source.formatted("dev --help", "DevMain"));
-        assertTrue(loaded.contains("source: shared objects file"), loaded);
+        awaitArchive(help);
+    }
+
+    private static void awaitArchive(String command) {
+        eventually(Duration.ofMinutes(3), () -> assertTrue(installation.run(0, command).contains("source: shared objects file")));
     }
 
     @Test
