@@ -52,7 +52,7 @@ class LevelEightBackupIT {
             long epoch = await(root.admin()
                             .createNamespace(NamespaceSpec.named("acme").withShards(1)))
                     .epoch();
-            List<Capability> rights = Stream.of("acme:*", "default:*")
+            List<Capability> rights = Stream.of("acme:*", "default:*", "chat:*")
                     .map(channels -> new Capability(channels, List.of(Permission.HISTORY)))
                     .toList();
             key = await(root.admin().createKey(new KeySpec("test", rights, Quota.unlimited(), Optional.empty())))
@@ -75,10 +75,12 @@ class LevelEightBackupIT {
             assertEquals(
                     Optional.of("1"), await(root.rooms().describe("chat:bob")).description());
             try (SkeinClient tenant = connect(node, key)) {
-                await(tenant.history(HistoryQuery.oldestFirst("default:a")));
-                SkeinException refused = assertThrows(
-                        SkeinException.class, () -> await(tenant.history(HistoryQuery.oldestFirst("acme:a"))));
-                assertEquals(Reason.PERMISSION_DENIED, refused.reason());
+                await(tenant.history(HistoryQuery.oldestFirst("chat:a")));
+                for (String another : List.of("acme:a", "default:a")) {
+                    SkeinException refused = assertThrows(
+                            SkeinException.class, () -> await(tenant.history(HistoryQuery.oldestFirst(another))));
+                    assertEquals(Reason.PERMISSION_DENIED, refused.reason());
+                }
             }
         }
     }

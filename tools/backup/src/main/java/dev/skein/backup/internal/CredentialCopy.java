@@ -59,15 +59,14 @@ final class CredentialCopy {
         return keys;
     }
 
-    /** An unbound capability whose namespace the cluster lacked may be a deleted tenant's, so it opens no later one. */
+    /** An unbound capability opens only the namespace that had its name in that increment, if there was one. */
     private static HashedKey bound(HashedKey key, Manifest manifest) {
         HashedKey.Builder bound = key.toBuilder();
         for (Capability.Builder capability : bound.getKeyBuilder().getCapabilitiesBuilderList()) {
             int colon = capability.getChannels().indexOf(':');
-            if (capability.getNamespaceOrigin() == 0
-                    && colon > 0
-                    && !manifest.containsExisting(capability.getChannels().substring(0, colon))) {
-                capability.setNamespaceOrigin(NO_ORIGIN);
+            if (capability.getNamespaceOrigin() == 0 && colon > 0) {
+                String namespace = capability.getChannels().substring(0, colon);
+                capability.setNamespaceOrigin(manifest.getExistingOrDefault(namespace, NO_ORIGIN));
             }
         }
         return bound.build();
@@ -101,6 +100,10 @@ final class CredentialCopy {
                     + " record every revoked key");
             chosen = increments.getLast();
         }
+        if (!increments.getLast().hasRevocations()) {
+            // Nothing would tell which of an earlier history's keys have been revoked.
+            chosen = increments.getLast();
+        }
         if (!chosen.manifest().hasKeys()) {
             String text = "increment " + chosen.manifest().getIncrement() + " of "
                     + point.backup().root() + ", the last of the restored history, was created without API keys";
@@ -118,7 +121,19 @@ final class CredentialCopy {
                     + last.revocationsIncrement()
                     + ": the later ones were created by an earlier release");
         }
-        last.readKeys(page -> {
+        importRevocations(last);
+        // An early release let a cluster that had lost its revocations continue a backup without them.
+        List<Increment> increments = new ArrayList<>();
+        backup.forEachIncrement(increments::addFirst);
+        for (int i = 1; i < increments.size(); i++) {
+            if (ControlHistory.isBrokenBetween(increments.get(i - 1).manifest(), increments.get(i).manifest())) {
+                importRevocations(increments.get(i - 1));
+            }
+        }
+    }
+
+    private void importRevocations(Increment increment) {
+        increment.readKeys(page -> {
             int size = page.getRevocationsCount() > REVOCATIONS_PER_CALL ? REVOCATIONS_PER_CALL : RECORDS_PER_CALL;
             portions(page.getRevocationsList(), size)
                     .forEach(some -> calls.importKeys(

@@ -46,7 +46,7 @@ final class NamespaceChoice {
             last--;
         }
         // If the name was free in that increment, the namespace that was created next has no rival.
-        boolean free = !histories.get(last).versions().getLast().existsIn(then);
+        boolean free = !histories.get(last).versions().getLast().existsIn(then) && !isCreatedSince(histories.get(last));
         this.chosen = free && last + 1 < histories.size() && isCreatedSince(histories.get(last + 1)) ? last + 1 : last;
     }
 

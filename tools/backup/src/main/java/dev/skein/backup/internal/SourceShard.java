@@ -179,6 +179,9 @@ final class SourceShard implements AutoCloseable {
             if (gone && revisions != null) {
                 revisions.add(run, i);
             }
+            if (withheld != null) {
+                withheld.noteDescription(run, i);
+            }
             long ttlMillis = ttlMillis(run, i);
             if (gone
                     || ttlMillis <= expiredMillis - run.getTimeMs()

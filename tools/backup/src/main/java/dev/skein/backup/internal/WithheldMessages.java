@@ -75,9 +75,6 @@ final class WithheldMessages {
         if (ofErasedUser
                 || late.removes(channel, serial, body.getChange())
                 || hasLostTarget(channel, body.getChange())) {
-            if (ofErasedUser && !body.getChange().getRoom().getDescription().isEmpty()) {
-                descriptions.put(channel, body.getChange().getRoom().getDescription());
-            }
             losses.erased.add(channel, ofErasedUser ? 1 : 0);
             serials.computeIfAbsent(channel, name -> new TreeSet<>()).add(serial);
             return true;
@@ -88,6 +85,18 @@ final class WithheldMessages {
             losses.trimmedAtUnknownTime.add(channel, cause == GapCause.GAP_CAUSE_RETENTION ? 1 : 0);
         }
         return false;
+    }
+
+    /** Call it for every message, also a removed one: an erasure below feature level 9 left the room its description. */
+    void noteDescription(MessageRun run, int ordinal) throws InvalidProtocolBufferException {
+        if (erased.mayBeErased(run.getTimeMs(), 0)) {
+            MessageBody body = MessageBody.parseFrom(run.getBodies(ordinal));
+            String description = body.getChange().getRoom().getDescription();
+            if (!description.isEmpty()
+                    && Authors.erasedWith(body).stream().anyMatch(user -> erased.isErased(user, run.getTimeMs(), 0))) {
+                descriptions.put(run.getChannel(), description);
+            }
+        }
     }
 
     /** Whether an erased user gave a room this description. Call it after the last run. */

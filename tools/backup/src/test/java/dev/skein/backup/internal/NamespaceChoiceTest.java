@@ -122,6 +122,18 @@ class NamespaceChoiceTest {
     }
 
     @Test
+    void aNamespaceThatIsNewerThanTheLastIncrementHasItsFirstHistory() {
+        cluster.clearExisting();
+        addManifest();
+        create(8, 350);
+        backUp();
+        recoverShard(450);
+        backUp();
+
+        assertEquals(List.of(4), increments(undo(370)));
+    }
+
+    @Test
     void aNamespaceThatARecoveryBringsBackIsAThirdHistory() {
         create(8, 250);
         backUp();
