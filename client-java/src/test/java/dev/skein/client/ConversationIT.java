@@ -470,6 +470,7 @@ class ConversationIT {
     void tellsUnansweredPublishesThatTheirOutcomeIsUnknownWhenItCloses() throws Exception {
         client.publish("room", OutgoingMessage.of("m0")).get(10, TimeUnit.SECONDS);
         us.fallSilent();
+        eu.fallSilent();
         CompletableFuture<Receipt> open = client.publish("room", OutgoingMessage.of("m1"));
         eventually(() -> client.stats().toString(), () -> client.stats().messagesUnanswered() == 1);
         client.close();
