@@ -213,7 +213,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theCoreKnowsOnlyTheJdkOutsideItsTlsPackage() {
+    void theCoreKnowsOnlyTheJdkAndCommonsIoOutsideItsTlsPackage() {
         classes()
                 .that()
                 .resideInAPackage("dev.skein.core..")
@@ -221,7 +221,12 @@ class ArchitectureTest {
                 .resideOutsideOfPackage("dev.skein.core.tls")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("dev.skein.core..", "java..", "javax.net.ssl..", "org.jspecify.annotations..")
+                .resideInAnyPackage(
+                        "dev.skein.core..",
+                        "java..",
+                        "javax.net.ssl..",
+                        "org.jspecify.annotations..",
+                        "org.apache.commons.io..")
                 .check(skein);
     }
 

@@ -1,6 +1,5 @@
 package dev.skein.dist;
 
-import java.time.Duration;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -184,7 +184,10 @@ class ArchiveIT {
             assertTrue(flags.contains(" " + flag + " "), flag);
         }
         String larger = "SKEIN_JAVA_OPTS='-XX:MaxRAMPercentage=70.0 -XX:+PrintFlagsFinal -version' skein server";
-        assertTrue(installation.run(0, "SKEIN_MEMORY_MIB=1000 " + larger).replaceAll(" +", " ").contains(" MaxHeapSize = " + 700 * MEBIBYTE));
+        assertTrue(installation
+                .run(0, "SKEIN_MEMORY_MIB=1000 " + larger)
+                .replaceAll(" +", " ")
+                .contains(" MaxHeapSize = " + 700 * MEBIBYTE));
         installation.run(0, "SKEIN_MEMORY_MIB=4000 SKEIN_JAVA_OPTS='-Xmx128m -version' skein server");
         installation.run(0, "SKEIN_MEMORY_MIB=500 SKEIN_JAVA_OPTS='-Xms256m -version' skein server");
         assertTrue(
@@ -249,7 +252,9 @@ class ArchiveIT {
     }
 
     private static void awaitArchive(String command) {
-        eventually(Duration.ofMinutes(3), () -> assertTrue(installation.run(0, command).contains("source: shared objects file")));
+        eventually(
+                Duration.ofMinutes(3),
+                () -> assertTrue(installation.run(0, command).contains("source: shared objects file")));
     }
 
     @Test

@@ -126,7 +126,8 @@ final class CredentialCopy {
         List<Increment> increments = new ArrayList<>();
         backup.forEachIncrement(increments::addFirst);
         for (int i = 1; i < increments.size(); i++) {
-            if (ControlHistory.isBrokenBetween(increments.get(i - 1).manifest(), increments.get(i).manifest())) {
+            if (ControlHistory.isBrokenBetween(
+                    increments.get(i - 1).manifest(), increments.get(i).manifest())) {
                 importRevocations(increments.get(i - 1));
             }
         }
