@@ -76,54 +76,6 @@ public record ReplicationConfig(
         regionOrder = List.copyOf(regionOrder);
     }
 
-    /** A configuration without seeds. */
-    public ReplicationConfig(
-            String clusterId,
-            String configHash,
-            NodeRecord self,
-            List<NodeRecord> founders,
-            List<String> regionOrder,
-            Path dataDirectory,
-            RaftTiming zoneTiming,
-            RaftTiming regionTiming,
-            int segmentBytes,
-            long snapshotEntries,
-            long snapshotBytes,
-            DiskRules disk,
-            ScrubConfig scrub,
-            long catchUpBytesPerSecond,
-            Function<String, ManagedChannel> channels,
-            Supplier<Executor> eventLoop,
-            MetricRegistry metrics,
-            TimeSource time,
-            Random random,
-            Consumer<String> onFatal,
-            Consumer<String> onUnsupported) {
-        this(
-                clusterId,
-                configHash,
-                self,
-                founders,
-                regionOrder,
-                dataDirectory,
-                zoneTiming,
-                regionTiming,
-                segmentBytes,
-                snapshotEntries,
-                snapshotBytes,
-                disk,
-                scrub,
-                catchUpBytesPerSecond,
-                channels,
-                eventLoop,
-                metrics,
-                time,
-                random,
-                onFatal,
-                onUnsupported,
-                List::of);
-    }
-
     /** A new control command with its id and time. */
     public ControlCommand.Builder command() {
         return ControlCommand.newBuilder().setCommandId(random.nextLong()).setTimeMs(time.wallMillis());

@@ -9,7 +9,6 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.ReportLoadRequest;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import io.grpc.Channel;
-import io.grpc.Status;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -50,9 +49,7 @@ record LoadPoll(String self, LocalLoad local, RaftLinks links) {
             try {
                 report.complete(Optional.ofNullable(Futures.getDone(call)));
             } catch (ExecutionException failed) {
-                // A node of an earlier release is up, and its sizes are unknown.
-                boolean earlierRelease = Status.fromThrowable(failed).getCode() == Status.Code.UNIMPLEMENTED;
-                report.complete(earlierRelease ? Optional.of(LoadReport.getDefaultInstance()) : Optional.empty());
+                report.complete(Optional.empty());
             }
         };
         call.addListener(done, Runnable::run);
