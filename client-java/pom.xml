@@ -92,10 +92,12 @@
                   <artifact>org.bouncycastle:*</artifact>
                   <includes>
                     <include>org/bouncycastle/asn1/*</include>
-                    <include>org/bouncycastle/asn1/pkcs/PrivateKeyInfo*</include>
+                    <include>org/bouncycastle/asn1/pkcs/*</include>
                     <include>org/bouncycastle/asn1/sec/ECPrivateKey*</include>
-                    <include>org/bouncycastle/asn1/x509/AlgorithmIdentifier*</include>
-                    <include>org/bouncycastle/asn1/x509/SubjectPublicKeyInfo*</include>
+                    <include>org/bouncycastle/asn1/x509/*</include>
+                    <include>org/bouncycastle/asn1/x9/X9ObjectIdentifiers*</include>
+                    <include>org/bouncycastle/jcajce/util/*</include>
+                    <include>org/bouncycastle/openssl/**</include>
                     <include>org/bouncycastle/util/*</include>
                     <include>org/bouncycastle/util/encoders/*</include>
                     <include>org/bouncycastle/util/io/**</include>

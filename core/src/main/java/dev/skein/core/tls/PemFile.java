@@ -8,12 +8,14 @@ import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +24,11 @@ import java.util.stream.Collectors;
 import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1TaggedObject;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
@@ -38,6 +45,9 @@ public final class PemFile {
     private static final Pattern BOUNDARY = Pattern.compile("-----(?:BEGIN|END) [A-Z0-9 #.]{1,40}-----");
     private static final Pattern ESCAPED_LINE_END = Pattern.compile("\\\\[rn]");
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
+    private static final Set<String> PRIVATE_KEYS = Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");
+    private static final Set<String> PUBLIC_KEYS = Set.of("PUBLIC KEY", "RSA PUBLIC KEY");
+    private static final Pattern ALGORITHMS = Pattern.compile("RSA.*|EC.*|Ed.*");
     private static final String CERTIFICATES_EXPECTED = "certificates in PEM";
     private static final String PRIVATE_KEY_EXPECTED = "an RSA, EC or EdDSA private key in PEM";
     private static final String PUBLIC_KEY_EXPECTED = "an RSA, EC or EdDSA public key or certificate in PEM";
@@ -92,11 +102,10 @@ public final class PemFile {
     public PrivateKey privateKey() throws CredentialsException {
         List<PemObject> blocks = blocks();
         Optional<PemObject> key = blocks.stream()
-                .filter(block -> KeyDecoder.PRIVATE_KEYS.contains(block.getType()) && !isEncrypted(block))
+                .filter(block -> PRIVATE_KEYS.contains(block.getType()) && !isEncrypted(block))
                 .findFirst();
         if (key.isPresent()) {
-            return decode(
-                    "a malformed private key", PRIVATE_KEY_EXPECTED, () -> KeyDecoder.privateKey(key.get(), blocks));
+            return (PrivateKey) key(key.get(), "private", PRIVATE_KEY_EXPECTED);
         }
         if (blocks.stream().anyMatch(PemFile::isEncrypted)) {
             throw refuse(
@@ -110,8 +119,8 @@ public final class PemFile {
     public PublicKey publicKey() throws CredentialsException {
         List<PemObject> blocks = blocks();
         for (PemObject block : blocks) {
-            if (KeyDecoder.PUBLIC_KEYS.contains(block.getType())) {
-                return decode("a malformed public key", PUBLIC_KEY_EXPECTED, () -> KeyDecoder.publicKey(block));
+            if (PUBLIC_KEYS.contains(block.getType())) {
+                return (PublicKey) key(block, "public", PUBLIC_KEY_EXPECTED);
             }
         }
         if (blocks.stream().noneMatch(block -> CERTIFICATES.contains(block.getType()))) {
@@ -130,6 +139,26 @@ public final class PemFile {
 
     CredentialsException refuse(String cause, String expected) {
         return new CredentialsException(option + ": " + path + ": " + cause + " (expected: " + expected + ")");
+    }
+
+    private Key key(PemObject block, String kind, String expected) throws CredentialsException {
+        String cause =
+                "a malformed " + kind + " key, or an EC key that names no curve; convert explicit curve parameters"
+                        + " with: openssl ec -param_enc named_curve";
+        Key key = decode(cause, expected, () -> {
+            String text = "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----"
+                    .formatted(block.getType(), Base64.getEncoder().encodeToString(block.getContent()));
+            JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
+            return switch (new PEMParser(new StringReader(text)).readObject()) {
+                case PEMKeyPair pair -> converter.getPrivateKey(pair.getPrivateKeyInfo());
+                case PrivateKeyInfo info -> converter.getPrivateKey(info);
+                case Object info -> converter.getPublicKey(SubjectPublicKeyInfo.getInstance(info));
+            };
+        });
+        if (!ALGORITHMS.matcher(key.getAlgorithm()).matches()) {
+            throw refuse("a key of the unsupported algorithm " + key.getAlgorithm(), expected);
+        }
+        return key;
     }
 
     private List<PemObject> blocks() throws CredentialsException {
@@ -200,8 +229,6 @@ public final class PemFile {
     private <T> T decode(String cause, String expected, Decoding<T> decoding) throws CredentialsException {
         try {
             return decoding.run();
-        } catch (KeyDecoder.UnsupportedKeyException unsupported) {
-            throw refuse(String.valueOf(unsupported.getMessage()), expected);
         } catch (IOException | GeneralSecurityException | RuntimeException | StackOverflowError malformed) {
             CredentialsException refused = refuse(cause, expected);
             refused.addSuppressed(malformed);

@@ -72,13 +72,12 @@ class PemFileTest {
     }
 
     @Test
-    void readsSec1WithTheCurveInTheKeyOrInEcParameters() throws Exception {
+    void readsSec1ThatNamesItsCurve() throws Exception {
         String parameters = pem("EC PARAMETERS", SECObjectIdentifiers.secp256r1.getEncoded());
         String withCurve = sec1(SECObjectIdentifiers.secp256r1);
 
         assertMatches(EC, withCurve);
         assertMatches(EC, parameters + withCurve);
-        assertMatches(EC, parameters + pem("EC PRIVATE KEY", traditional(EC)));
         assertRefused(
                 "names no curve",
                 () -> file(pem("EC PRIVATE KEY", traditional(EC))).privateKey());
