@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
@@ -81,8 +82,11 @@ class PemFormatsIT {
                     .toASN1Primitive()
                     .getEncoded();
             writer.writeObject(new PemObject("EC PARAMETERS", curve));
-            writer.writeObject(
-                    new PemObject("EC PRIVATE KEY", key.getPrivateKey().getOctets()));
+            var sec1 = new ECPrivateKey(
+                    256,
+                    ECPrivateKey.getInstance(key.parsePrivateKey()).getKey(),
+                    key.getPrivateKeyAlgorithm().getParameters());
+            writer.writeObject(new PemObject("EC PRIVATE KEY", sec1.getEncoded()));
         }
         String pem =
                 text + "Bag Attributes\n    localKeyID: 01 02\n" + authority.certificate() + certified.certificate();
