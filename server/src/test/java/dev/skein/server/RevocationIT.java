@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ class RevocationIT {
     }
 
     @Test
+    @Tag("slow")
     void revocationsHoldAtANewGatewayAcrossARestoreAndOnANodeThatRestartsWithoutAQuorum() throws IOException {
         TestNodes nodes =
                 new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap").withNodeOptions(access(""));

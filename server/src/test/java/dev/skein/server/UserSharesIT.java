@@ -53,6 +53,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -246,6 +247,7 @@ class UserSharesIT {
     }
 
     @Test
+    @Tag("slow")
     void routeWatchesAreShared() {
         for (int i = 0; i < RouteWatches.WATCHERS_MAX; i++) {
             AccessProbe watch = open("Routing/WatchRoutes", "");

@@ -122,6 +122,7 @@ class BrokenDiskIT {
     }
 
     @Test
+    @Tag("slow")
     void aLogThatCanNotBeReadForAReaderEndsTheNode() throws Exception {
         try (TestCluster cluster = started()) {
             for (int number = 1; number <= MESSAGES; number++) {
@@ -143,6 +144,7 @@ class BrokenDiskIT {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatCannotReadTheEntryWithWhichItProbesAFollowerStillStops() throws Exception {
         try (TestCluster cluster = started()) {
             eventually("led at home", () -> cluster.leaderNode(SHARD).equals("us-a"));

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class JoiningIT {
     }
 
     @Test
+    @Tag("slow")
     void aFirstStartOfFiveVotersFinishesAlthoughTwoFoundersDecidedLongBeforeTheOthersAsk() throws Exception {
         try (TestCluster cluster = offered("us/a", "us/b", "eu/a", "eu/b", "ap/a")) {
             cluster.begin("us-a", "ap-a");
@@ -57,6 +59,7 @@ class JoiningIT {
     }
 
     @Test
+    @Tag("slow")
     void aFirstStartFinishesAlthoughTheFounderThatDecidedRestartedBeforeTheOthersAsk() throws Exception {
         try (TestCluster cluster = offered("us/a", "eu/a", "ap/a")) {
             cluster.node("us-a").start();

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class ReplicaDeletionIT {
     }
 
     @Test
+    @Tag("slow")
     void whatAMovedShardLeavesBehindIsDeletedAndTheShardCanComeBack() {
         Set<String> before = holders();
         eventually("acknowledgements are remembered", () -> isRemembered(before));

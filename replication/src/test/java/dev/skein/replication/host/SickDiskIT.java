@@ -62,6 +62,7 @@ class SickDiskIT {
 
     @Test
     @ResourceLock(ELECTION_TIMERS)
+    @Tag("slow")
     void aLeaderWhoseDiskStandsStillGivesAllItsShardsUpAndTakesPartAgainAfterwards() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             publishEverywhere(cluster, 1);

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The state of rooms with participants, and its limits. The server's tests have the roles. */
@@ -192,6 +193,7 @@ final class ParticipantsTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullRoomRefusesTheNextParticipantAndIsRestoredWhole() {
         send(section(ROOM, change("", ROOM_ACTION_CREATE, "")));
         for (int first = 0; first < Limits.PARTICIPANTS_MAX; first += 1_000) {

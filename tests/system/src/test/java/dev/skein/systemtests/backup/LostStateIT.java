@@ -35,6 +35,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class LostStateIT {
     Path data;
 
     @Test
+    @Tag("slow")
     void eachHistoryHasItsOwnNamespacesAndGroups() throws IOException {
         AtomicLong goneEpoch = new AtomicLong();
         loseChanges(
@@ -86,6 +88,7 @@ class LostStateIT {
     }
 
     @Test
+    @Tag("slow")
     void theTimeInTheNoteRestoresWhatAllShardsLostAlsoAfterPruning() throws IOException {
         List<String> channels = IntStream.range(0, 8).mapToObj(i -> "wide:" + i).toList();
         loseChanges(

@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class RecoveryTimesIT {
     Path backup;
 
     @Test
+    @Tag("slow")
     void onlyTheControlGroupIsForced(@TempDir Path data) throws IOException {
         try (RunningCluster cluster =
                 aCluster().withRegions("eu").withZones(5).withShards(1).start(data)) {

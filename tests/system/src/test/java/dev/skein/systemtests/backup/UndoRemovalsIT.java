@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What stays removed when a restore goes back to an earlier state. */
@@ -207,6 +208,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
+    @Tag("slow")
     void aNamespaceThatWasDeletedBeforeAnErasureIsRestoredWithoutTheUser() {
         createNamespace(NamespaceSpec.named("dropped").withShards(1).withChanges());
         write("dropped:a", "yan", "personal");
@@ -259,6 +261,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
+    @Tag("slow")
     void pruningDoesNotBringBackAUserOfANamespaceThatWasCopiedBeforeTheErasure() {
         createNamespace(NamespaceSpec.named("stale").withShards(1).withChanges().withParticipants());
         changeRoom("stale:a", RoomChange.create(), RoomChange.add("wen"));

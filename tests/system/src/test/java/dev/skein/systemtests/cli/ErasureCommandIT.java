@@ -25,6 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class ErasureCommandIT {
     }
 
     @Test
+    @Tag("slow")
     void erasingAUserResumesWhenEveryNodeIsBack(@TempDir Path data) throws IOException {
         SmallConfig config = new SmallConfig(data, "a", "b", "c");
         nodes.addAll(config.startFounders());

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class RecoverCommandIT {
     }
 
     @Test
+    @Tag("slow")
     void theLastNodeServesAgainAndNewNodesRestoreTheQuorum(@TempDir Path data) throws IOException {
         SmallConfig config = new SmallConfig(data, "a", "b", "c");
         nodes.addAll(config.startFounders());

@@ -31,6 +31,7 @@ class SmallClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void aSingleNodeWorksRestartsAndGainsReplicasWhenNodesJoin(@TempDir Path data) throws IOException {
         SmallConfig config = new SmallConfig(data, "a");
         nodes.add(config.start(0, "a"));

@@ -35,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,7 @@ class ElasticEdgeIT {
     }
 
     @Test
+    @Tag("slow")
     void clientsEvenOutWhenANodeJoinsAndLeaveOneThatDrains() throws Exception {
         start(Map.of("shedding", Map.of("settled", "1s")));
         cluster.stop(List.of("us-c"));

@@ -66,6 +66,7 @@ class DeadLettersIT {
     }
 
     @Test
+    @Tag("slow")
     void anErasureCoversTheLettersOfDeletedAndExpiredMessagesButNoClientsCopy() throws IOException {
         create("plain");
         letters.publish("plain:a", "secret-deleted", "copied", "kept");

@@ -54,6 +54,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -199,6 +200,7 @@ class RoomsIT {
     }
 
     @Test
+    @Tag("slow")
     void aRestoreLetsNoRemovedUserBackInUnlessRemovalsAreUndone(@TempDir Path backup) {
         createNamespace("past");
         String room = "past:a";
@@ -247,6 +249,7 @@ class RoomsIT {
     }
 
     @Test
+    @Tag("slow")
     void erasingAUserLeavesTheirNameOnlyInTheRevocationAndTheAuditLog() {
         createNamespace("erased");
         String gone = "user-to-erase";

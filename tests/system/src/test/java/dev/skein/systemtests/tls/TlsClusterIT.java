@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class TlsClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void messagesGoThroughAndTheClusterOutlivesItsCertificates() throws Exception {
         List<String> received = new CopyOnWriteArrayList<>();
         try (SkeinClient reader = client("ap");
