@@ -122,12 +122,13 @@ final class CredentialCopy {
                     + ": the later ones were created by an earlier release");
         }
         importRevocations(last);
-        // An early release let a cluster that had lost its revocations continue a backup without them.
+        // Before 0.2.0, a cluster that had lost its revocations continued a backup without them.
         List<Increment> increments = new ArrayList<>();
         backup.forEachIncrement(increments::addFirst);
         for (int i = 1; i < increments.size(); i++) {
-            if (ControlHistory.isBrokenBetween(
-                    increments.get(i - 1).manifest(), increments.get(i).manifest())) {
+            Manifest next = increments.get(i).manifest();
+            if (!next.getControl().getRecordsRecoveries()
+                    && ControlHistory.isBrokenBetween(increments.get(i - 1).manifest(), next)) {
                 importRevocations(increments.get(i - 1));
             }
         }
