@@ -79,7 +79,7 @@ final class RocksOptions implements AutoCloseable {
      * The manifest grows with every flush and compaction, and a start replays it. RocksDB rewrites it at this size, or
      * at six times that of its last rewrite if that is more. The default is 1 GiB.
      */
-    private static final long MANIFEST_BYTES = 1L << 20;
+    static final long MANIFEST_BYTES = 1L << 20;
 
     private static final int BLOOM_BITS = 10;
 

@@ -161,6 +161,14 @@ public final class RocksStore implements AutoCloseable {
         compact(true);
     }
 
+    /** Removes the keys of former table files from the disk. Blocks for a flush. */
+    void rewriteManifest() {
+        inside(() -> {
+            ManifestRewrite.run(db, options.writes);
+            return null;
+        });
+    }
+
     private void compact(boolean rewritesBlobs) {
         inside(() -> {
             compaction.run(rewritesBlobs);

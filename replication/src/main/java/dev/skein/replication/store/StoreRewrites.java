@@ -43,6 +43,7 @@ public final class StoreRewrites {
         // A compaction keeps the rows that an open view can see.
         if (!store.hasViewBefore(sequence) && hasRoom.test(store.bytesOnDisk())) {
             store.compact();
+            store.rewriteManifest();
             done.complete(null);
             done = null;
         }

@@ -2,6 +2,7 @@ package dev.skein.replication.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.core.FileTree;
 import dev.skein.core.ShardId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -143,6 +145,35 @@ final class RocksStoreIT extends ShardStoreContract {
         FileTree.delete(path);
         open();
         assertNull(store.get(key("a")));
+    }
+
+    @Test
+    void aRewriteTakesARemovedKeyOutOfTheManifest() throws IOException {
+        put(store, "a", "stays");
+        put(store, "user-to-erase", "");
+        rocks.flush();
+        store.write(change -> change.accept(key("user-to-erase"), null));
+        assertTrue(manifests().contains("user-to-erase"));
+
+        StoreRewrites rewrites = new StoreRewrites();
+        var done = rewrites.request();
+        rewrites.serve(rocks, _ -> true);
+
+        assertTrue(done.isDone());
+        assertFalse(manifests().contains("user-to-erase"));
+        rocks.close();
+        open();
+        assertArrayEquals(key("stays"), store.get(key("a")));
+    }
+
+    private String manifests() throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (var files = Files.newDirectoryStream(directory.resolve("store"), "MANIFEST*")) {
+            for (Path file : files) {
+                all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return all.toString();
     }
 
     @Test
