@@ -1,10 +1,7 @@
 package dev.skein.cli.backup;
 
+import dev.skein.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Creates, verifies, restores and prunes backups. */
 @Command(
@@ -17,21 +14,4 @@ import picocli.CommandLine.Spec;
             RestoreBackupCommand.class,
             PruneBackupCommand.class
         })
-public final class BackupCommand implements Runnable {
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "COMMAND: none given (expected: create, verify, restore or prune)");
-    }
-}
+public final class BackupCommand extends CommandGroup {}

@@ -1,6 +1,7 @@
 package dev.skein.cli.balancer;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.cli.output.Output;
 import dev.skein.cli.rpc.OperatorCalls;
 import dev.skein.client.SkeinClient;
@@ -18,38 +19,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Shows, pauses and configures the balancer. */
 @Command(
         name = "balancer",
         description = "Shows, pauses and configures the balancer, which moves replicas and leaders between nodes.",
         synopsisSubcommandLabel = "COMMAND")
-public final class BalancerCommand implements Runnable {
+public final class BalancerCommand extends CommandGroup {
 
     private static final long POLL_MILLIS = 500;
 
     /** A status from before a change may still be shown for two rounds of the balancer. */
     private static final Duration STEADY = Duration.ofSeconds(3);
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "COMMAND: none given (expected: status, pause, resume or set)");
-    }
 
     @Command(name = "status", description = "Prints the settings, the moves under way and the unreachable nodes.")
     int status(

@@ -2,6 +2,7 @@ package dev.skein.cli.groups;
 
 import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.cli.options.Confirmation;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
@@ -24,37 +25,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Creates, shows and changes consumer groups. */
 @Command(
         name = "groups",
         description = "Creates, shows and changes consumer groups and webhooks.",
         synopsisSubcommandLabel = "COMMAND")
-public final class GroupsCommand implements Runnable {
+public final class GroupsCommand extends CommandGroup {
     private static final String FROM = "earliest, latest, or a time such as '10m ago'.";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "COMMAND: none given (expected: create, list, describe, reset, pause, resume, update, retry, "
-                        + "skip or delete)");
-    }
 
     @Command(name = "create", description = "Creates a consumer group. With --webhook, the cluster consumes it.")
     void create(

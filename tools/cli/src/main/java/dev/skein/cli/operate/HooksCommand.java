@@ -1,6 +1,7 @@
 package dev.skein.cli.operate;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
@@ -10,34 +11,14 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists and removes the hooks that the cluster requires. */
 @Command(
         name = "hooks",
         description = "Lists and removes the hooks that the cluster requires.",
         synopsisSubcommandLabel = "COMMAND")
-public final class HooksCommand implements Runnable {
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: list or remove)");
-    }
+public final class HooksCommand extends CommandGroup {
 
     @Command(name = "list", description = "Prints the hooks without which a node refuses users.")
     void list(@Mixin ClusterOptions cluster) {

@@ -1,6 +1,7 @@
 package dev.skein.cli.operate;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
@@ -24,18 +25,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Makes, lists and revokes API keys, and revokes tokens. */
 @Command(
         name = "keys",
         description = "Creates, lists and revokes API keys, and revokes tokens.",
         synopsisSubcommandLabel = "COMMAND")
-public final class KeysCommand implements Runnable {
+public final class KeysCommand extends CommandGroup {
 
     private static final String ALLOW = "permissions=channels, such as publish,subscribe=chat:room*";
 
@@ -43,21 +41,6 @@ public final class KeysCommand implements Runnable {
     private static final long EXP_MIN = 1_000_000_000L;
 
     private static final long EXP_MAX = 1_000 * EXP_MIN;
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "COMMAND: none given (expected: create, list, revoke or revoke-tokens)");
-    }
 
     @Command(name = "create", description = "Creates a key and prints it. The secret is shown only once.")
     void create(

@@ -1,6 +1,7 @@
 package dev.skein.cli.operate;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
@@ -20,11 +21,8 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists, creates, updates and deletes namespaces. */
 @Command(
@@ -32,22 +30,7 @@ import picocli.CommandLine.Spec;
         description = "Lists, creates, updates and deletes namespaces.",
         subcommands = DeleteNamespaceCommand.class,
         synopsisSubcommandLabel = "COMMAND")
-public final class NamespacesCommand implements Runnable {
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "COMMAND: none given (expected: list, create, update or delete)");
-    }
+public final class NamespacesCommand extends CommandGroup {
 
     @Command(name = "list", description = "Prints all namespaces.")
     void list(@Mixin ClusterOptions cluster) {

@@ -1,6 +1,7 @@
 package dev.skein.cli.operate;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.cli.rpc.OperatorCalls;
@@ -19,33 +20,14 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists, adds and removes regions. */
 @Command(name = "regions", description = "Lists, adds and removes regions.", synopsisSubcommandLabel = "COMMAND")
-public final class RegionsCommand implements Runnable {
+public final class RegionsCommand extends CommandGroup {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: list, add or remove)");
-    }
 
     @Command(name = "list", description = "Prints the regions in order of preference.")
     void list(@Mixin ClusterOptions cluster) {

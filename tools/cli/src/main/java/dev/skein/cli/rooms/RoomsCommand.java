@@ -1,6 +1,7 @@
 package dev.skein.cli.rooms;
 
 import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.options.CommandGroup;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ListedRoom;
 import dev.skein.client.Participant;
@@ -24,39 +25,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Creates, shows and changes rooms and their participants. */
 @Command(
         name = "rooms",
         description = "Creates, shows and changes rooms and their participants.",
         synopsisSubcommandLabel = "COMMAND")
-public final class RoomsCommand implements Runnable {
+public final class RoomsCommand extends CommandGroup {
     private static final String ROLES = "member, moderator or owner";
     private static final String USER = "The user.";
     private static final String USERS = "The users, in order. The first failure ends the command.";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "COMMAND: none given (expected: create, describe, update, list, participants, add, remove, "
-                        + "set-role, mute, ban or unban)");
-    }
 
     @Command(name = "create", description = "Creates a room. The user of --as or of the token becomes its owner.")
     void create(@Mixin ClusterOptions cluster, @Mixin RoomTarget room, @Mixin RoomSettings settings) {
