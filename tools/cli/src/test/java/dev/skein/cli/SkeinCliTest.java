@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -27,6 +28,13 @@ class SkeinCliTest {
         assertEquals(2, run());
         assertTrue(err.toString().contains("COMMAND: none given"), err::toString);
         assertTrue(err.toString().contains("replay"), err::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"namespaces, 'create, delete, list, update'", "token, 'create, inspect'"})
+    void aGroupWithoutACommandNamesItsCommands(String group, String commands) {
+        assertEquals(2, run(group));
+        assertTrue(err.toString().contains("(expected: one of " + commands + ")"), err::toString);
     }
 
     @ParameterizedTest

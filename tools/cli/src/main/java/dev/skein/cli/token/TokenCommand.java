@@ -1,7 +1,7 @@
 package dev.skein.cli.token;
 
+import dev.skein.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** Groups the token commands. */
 @Command(
@@ -9,11 +9,4 @@ import picocli.CommandLine.Option;
         description = "Creates signed tokens (JWT) and explains why one is refused. Needs no running cluster.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {CreateTokenCommand.class, InspectTokenCommand.class})
-public final class TokenCommand {
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    boolean help;
-}
+public final class TokenCommand extends CommandGroup {}
