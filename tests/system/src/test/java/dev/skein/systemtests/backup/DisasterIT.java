@@ -15,6 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.MoreFiles;
 import dev.skein.backup.BackupPruner;
 import dev.skein.backup.Backups;
+import dev.skein.backup.internal.format.BackupDirectory;
+import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.backup.model.BackupException;
 import dev.skein.backup.model.BackupOptions;
 import dev.skein.backup.model.PruneReport;
@@ -29,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,6 +51,38 @@ class DisasterIT {
 
     @TempDir
     Path data;
+
+    @Test
+    void aRestoreAppliesTheRevocationsThatAnEarlyReleaseHadLost(@TempDir Path rebuilt, @TempDir Path next)
+            throws IOException {
+        try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(data);
+                SkeinClient client = connect(cluster, cluster.nodes())) {
+            await(client.admin().revokeKey(createKey(client)));
+            Backups.of(client).create(backup, WITH_KEYS);
+        }
+        List<String> revoked = revokedKeys(backup);
+        assertEquals(1, revoked.size());
+        EarlierIncrements.addWithLostRevocations(backup);
+
+        try (RunningCluster cluster = aCluster().withRegions("eu").withShards(1).start(rebuilt);
+                SkeinClient client = connect(cluster, cluster.nodes())) {
+            Backups.of(client)
+                    .restore(
+                            backup,
+                            RestoreOptions.defaults().withNamespace("default").withNewName("copy"));
+            Backups.of(client).create(next, WITH_KEYS);
+        }
+
+        assertEquals(revoked, revokedKeys(next));
+    }
+
+    private static List<String> revokedKeys(Path backup) {
+        List<String> all = new ArrayList<>();
+        BackupDirectory.open(new LocalStorage(backup))
+                .lastIncrement()
+                .readKeys(page -> page.getRevocationsList().forEach(each -> all.add(each.getKeyId())));
+        return all;
+    }
 
     @Test
     void aRebuiltClusterNeitherContinuesNorEmptiesTheBackup() throws IOException {

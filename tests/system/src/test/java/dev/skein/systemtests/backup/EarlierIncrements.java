@@ -6,6 +6,7 @@ import dev.skein.backup.internal.format.Increment;
 import dev.skein.backup.internal.format.IncrementWriter;
 import dev.skein.backup.internal.format.LocalStorage;
 import dev.skein.client.admin.Namespace;
+import dev.skein.proto.backup.v1.Keys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -22,6 +23,15 @@ final class EarlierIncrements {
             manifest.setKeys(next.writeKeys(target -> last.readKeys(
                     page -> target.accept(page.toBuilder().clearKeys().build()))));
             namespaces.forEach(each -> manifest.putExisting(each.spec().name(), each.epoch()));
+            next.commit(manifest.setTimeMs(System.currentTimeMillis()), List.of());
+        });
+    }
+
+    /** As a release before 0.2.0, after its cluster had lost its namespaces and revocations. */
+    static void addWithLostRevocations(Path backup) {
+        add(backup, (last, next) -> {
+            var manifest = last.manifest().toBuilder().clear();
+            manifest.setKeys(next.writeKeys(target -> target.accept(Keys.getDefaultInstance())));
             next.commit(manifest.setTimeMs(System.currentTimeMillis()), List.of());
         });
     }
