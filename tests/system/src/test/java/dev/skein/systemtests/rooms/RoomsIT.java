@@ -135,7 +135,7 @@ class RoomsIT {
         assertRefused(Reason.PERMISSION_DENIED, as("bob").change(room, RoomChange.ban("ann")));
         assertRefused(Reason.PERMISSION_DENIED, as("bob").participants(ParticipantQuery.bannedFrom(room)));
         Room hidden = await(as("zed").describe(room));
-        assertEquals(List.of(0, Optional.empty()), List.of((int) hidden.participants(), hidden.own()));
+        assertEquals(List.of(0, Optional.empty()), List.of(hidden.participants(), hidden.own()));
 
         assertEquals(
                 2,

@@ -12,7 +12,10 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A few threads that read or write files for one operation. None is still running when it has been closed. */
+/**
+ * Virtual threads that read or write files for one operation. Tasks start in order, and only a few run at a time, which
+ * bounds their buffers. None is still running when this has been closed.
+ */
 public final class FileThreads implements AutoCloseable {
 
     /** Enough to hide the latency of an object store. Each holds up to about 1 MiB. */
@@ -21,8 +24,7 @@ public final class FileThreads implements AutoCloseable {
     private final ExecutorService threads;
 
     public FileThreads(String name, int count) {
-        threads = Executors.newFixedThreadPool(
-                count, Thread.ofPlatform().name(name).daemon().factory());
+        threads = Executors.newFixedThreadPool(count, Thread.ofVirtual().name(name).factory());
     }
 
     public static FileThreads readers() {
