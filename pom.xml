@@ -30,12 +30,12 @@
     <module>tools/cli</module>
     <module>tools/local-cluster</module>
     <module>dist</module>
-    <module>tests/system</module>
     <module>tests/benchmarks</module>
     <module>tools/testkit</module>
     <module>examples/spring-boot</module>
-    <!-- Last, because it checks the classes of all others. -->
     <module>tests/compatibility</module>
+    <!-- Last, because it checks the classes of the four modules above. -->
+    <module>tests/system</module>
   </modules>
 
   <properties>

@@ -32,6 +32,13 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <!-- On the generated messages, the first check takes a tenth of the compiler's time, and the second warns. -->
+        <configuration>
+          <compilerArgs combine.children="append"><arg>-Xlint:-overloads,-fallthrough</arg></compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>

@@ -20,12 +20,9 @@
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId></dependency>
-    <dependency><groupId>dev.skein</groupId><artifactId>skein-system-tests</artifactId></dependency>
-    <dependency>
-      <groupId>dev.skein</groupId>
-      <artifactId>skein-benchmarks</artifactId>
-      <version>${project.version}</version>
-    </dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId><type>test-jar</type></dependency>
     <!-- ManualTest parses the manual and compiles its Java blocks. -->
     <dependency>
       <groupId>org.commonmark</groupId>
@@ -39,6 +36,15 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>slow</id>
+      <dependencies>
+        <!-- Only orders the modules: the slow system tests need the machine for themselves. -->
+        <dependency><groupId>dev.skein</groupId><artifactId>skein-system-tests</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -104,7 +104,10 @@ abstract class AccessProbe implements AutoCloseable {
                     new ClientCall.Listener<>() {
                         @Override
                         public void onMessage(Message message) {
-                            responses.add("<message>" + TextFormat.printer().emittingSingleLine(true).printToString(message));
+                            responses.add("<message>"
+                                    + TextFormat.printer()
+                                            .emittingSingleLine(true)
+                                            .printToString(message));
                         }
 
                         @Override

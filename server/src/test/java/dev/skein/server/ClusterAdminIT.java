@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +175,7 @@ class ClusterAdminIT {
 
     @Test
     @Order(6)
+    @Tag("slow")
     void anotherNodeIsDrainedAndTakenBack() {
         ap.drain(DrainRequest.newBuilder().setNode("us-a").build());
 

@@ -222,6 +222,7 @@ class PresenceIT {
     }
 
     @Test
+    @Tag("slow")
     void membersWhoseNodeLivesStay() throws InterruptedException {
         try (EdgeClient client = EdgeClient.connected(edge("us-a"));
                 EdgeClient watcher = EdgeClient.connected(edge("eu-a"))) {

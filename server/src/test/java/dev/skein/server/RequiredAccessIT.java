@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class RequiredAccessIT {
     }
 
     @Test
+    @Tag("slow")
     void accessControlIsSwitchedOnNodeByNodeAndThenHoldsAtEveryNode() {
         found(OMITTED, "us-a", "us-b", "us-c");
         running.put("gateway", SkeinServer.start(TestNodes.gateway("gateway", "us", nodes.peer("us-a"), OMITTED)));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Retention on real nodes without traffic, as a client of the gateway sees it. */
 @Timeout(180)
+@Tag("slow")
 class RetentionIT {
 
     private static final String EDGE = "  edge: {listen: \"127.0.0.1:0\"}\n";

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Revocations on three storage nodes and a gateway. The first table exceeds a gRPC message. */
+@Tag("slow")
 class RevocationIT {
 
     private static final Tokens ISSUER = new Tokens();
@@ -81,7 +82,6 @@ class RevocationIT {
     }
 
     @Test
-    @Tag("slow")
     void revocationsHoldAtANewGatewayAcrossARestoreAndOnANodeThatRestartsWithoutAQuorum() throws IOException {
         TestNodes nodes =
                 new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap").withNodeOptions(access(""));

@@ -23,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ class SkeinServerIT {
     }
 
     @Test
+    @Tag("slow")
     void aQuarantinedNodeTakesNobody() throws Exception {
         SkeinConfig config = new TestNodes(directory, "[]", "us")
                 .withNodeOptions("  edge: {listen: \"127.0.0.1:0\"}\n")

@@ -22,8 +22,7 @@ public final class Schedules {
     public static void run(int usually, LongConsumer schedule) {
         long only = Long.getLong(SEED, -1);
         long first = only >= 0 ? only : Long.getLong("skein.sim.first", 0);
-        double times = Double.parseDouble(System.getProperty("skein.sim.times", "1"));
-        long count = only >= 0 ? 1 : (long) Math.ceil(usually * times);
+        long count = only >= 0 ? 1 : (long) Math.ceil(usually * times());
         List<AssertionError> broken = new ArrayList<>();
         for (long seed = first; seed < first + count && broken.size() < TOLD_MAX; seed++) {
             try {
@@ -38,6 +37,15 @@ public final class Schedules {
             broken.forEach(told::addSuppressed);
             throw told;
         }
+    }
+
+    /** How many of its seeds a model test runs: a fifth in {@code mvn verify}, and all in the slow profile. */
+    public static int seeds(int all) {
+        return (int) Math.ceil(all * Math.min(1, 4 * times()));
+    }
+
+    private static double times() {
+        return Double.parseDouble(System.getProperty("skein.sim.times", "1"));
     }
 
     /** What breaks first among so many schedules, with its seed: how long a defect goes unseen. Empty: nothing does. */

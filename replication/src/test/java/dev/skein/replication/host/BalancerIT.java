@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Shards with one voter in each of three regions. Only the home region, us, has two nodes. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class BalancerIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -52,7 +53,6 @@ class BalancerIT {
     }
 
     @Test
-    @Tag("slow")
     void aVoterKeepsItsVoteUntilItsReplacementHasEveryMessage() throws IOException {
         start(1, 16 << 10);
         configure(ConfigureBalancerRequest.newBuilder().setPaused(true));

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -87,6 +88,7 @@ class ErasureIT {
     }
 
     @Test
+    @Tag("slow")
     void anErasureEndsOnAnIdleShardWhoseSnapshotEndsWithAnElection() {
         create("idle", Retention.getDefaultInstance());
         publish(message("kept"));
@@ -127,6 +129,7 @@ class ErasureIT {
     }
 
     @Test
+    @Tag("slow")
     void aReplicaThatWasDownErasesByItselfWhenItReturns() {
         create("down", Retention.getDefaultInstance());
         publish(message("kept"), message("deleted"));
@@ -198,6 +201,7 @@ class ErasureIT {
 
     @Test
     @Order(2)
+    @Tag("slow")
     void aRedactedCopyDoesNotRepairAnEntryThatRaftMayStillApply() throws IOException {
         create("unreleased", Retention.getDefaultInstance());
         sealSegment();
@@ -247,6 +251,7 @@ class ErasureIT {
     }
 
     @Test
+    @Tag("slow")
     void erasesMessagesThatAgedOut() {
         create("aged", Retention.newBuilder().setAgeMs(1_000).build());
         publish(message("old"));

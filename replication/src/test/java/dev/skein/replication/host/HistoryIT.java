@@ -38,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** How a long history is copied, repaired and removed, on real Raft and RocksDB. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class HistoryIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -182,7 +183,6 @@ class HistoryIT {
     }
 
     @Test
-    @Tag("slow")
     void shorterRetentionFreesFullDisksWithoutTrafficAndAcrossARestart() throws IOException {
         ShardId kept = new ShardId("kept", 0);
         try (TestCluster cluster = cluster().startAll()) {

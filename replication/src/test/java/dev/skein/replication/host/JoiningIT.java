@@ -93,6 +93,7 @@ class JoiningIT {
     }
 
     @Test
+    @Tag("slow")
     void aCopyOfALiveNodesStorageIsRefusedBeforeItTakesPart() throws Exception {
         try (TestCluster cluster = offered("us/a", "eu/a", "ap/a")) {
             cluster.begin("us-a", "eu-a", "ap-a");

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class RecoveryIT {
 
     /** All voters of the control group and of the shard are in the region that is lost. */
     @Test
+    @Tag("slow")
     void learnersTakeOverAndFenceTheOldMajorityWhenItReturns() throws IOException {
         try (TestCluster cluster = new TestCluster(directory, "us/a", "us/b", "us/c", "eu/a").cuttable()) {
             createChat(cluster.startAll(), SurvivalGoal.SURVIVAL_GOAL_ZONE);

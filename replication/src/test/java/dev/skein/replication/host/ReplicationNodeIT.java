@@ -152,6 +152,7 @@ class ReplicationNodeIT {
 
     /** A leader that was elected while another one's newer snapshot was being loaded begins with its own, which is older. */
     @Test
+    @Tag("slow")
     void whoseSnapshotIsNewerThanTheLeadersGoesOnFromItsOwn() throws Exception {
         try (TestCluster cluster = threeRegions().snapshotEvery(10).startAll()) {
             cluster.createNamespace(spec(1));
@@ -330,6 +331,7 @@ class ReplicationNodeIT {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderWhomOneVoterCannotHearMakesWayForOneWhomAllHear() throws Exception {
         try (TestCluster cluster = threeRegions().cuttable().startAll()) {
             cluster.createNamespace(spec(1));
@@ -393,6 +395,7 @@ class ReplicationNodeIT {
     }
 
     @Test
+    @Tag("slow")
     void shardsMoveToAnotherHomeWhilePublishingGoesOn() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(directory, "us/a", "us/b", "eu/a", "eu/b", "ap/a", "ap/b").startAll()) {

@@ -117,6 +117,7 @@ class RotIT {
     }
 
     @Test
+    @Tag("slow")
     void rotThatNobodyCanMendNowIsNeverDelivered() throws Exception {
         try (TestCluster cluster = filled(cluster())) {
             Path segment = segmentWith(cluster, NODE, "message 7 ");
@@ -299,6 +300,7 @@ class RotIT {
     }
 
     @Test
+    @Tag("slow")
     void aRottenSnapshotOfTheLeaderIsNotTakenIn() throws Exception {
         try (TestCluster cluster = filled(cluster())) {
             String leader = leaveBehind(cluster);

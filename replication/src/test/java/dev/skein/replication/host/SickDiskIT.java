@@ -132,6 +132,7 @@ class SickDiskIT {
 
     @Test
     @ResourceLock(ELECTION_TIMERS)
+    @Tag("slow")
     void whatALeaderLeftUncommittedIsCommittedByTheNextOneHoweverMuchItIs() throws Exception {
         DiskRules patient = new DiskRules(Duration.ofMinutes(10), Duration.ZERO, 1 << 20);
         // The leader must last until it has sent everything: stalled followers cannot elect it again.
@@ -189,6 +190,7 @@ class SickDiskIT {
 
     @Test
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
+    @Tag("slow")
     void aNearlyFullLeaderHandsOverToOneWithRoomAndAFullFollowerTakesNothing() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             publishEverywhere(cluster, 1);
@@ -299,6 +301,7 @@ class SickDiskIT {
 
     @Test
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
+    @Tag("slow")
     void aDiskThatIsFullAllTheSameEndsTheNodeAndItsRestartHasWhatWasAcknowledged() throws Exception {
         endsAndComesBack("no-space", "No space left on device");
     }

@@ -7,6 +7,7 @@ import static dev.skein.replication.shard.ChangingShard.unread;
 import static dev.skein.replication.shard.DeletingShard.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.skein.core.testing.Schedules;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
@@ -32,10 +33,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random changes, deletions and expiry, against a fold over the plain history. */
+@Tag("simulation")
 final class ChangesModelTest {
     private static final List<String> USERS = List.of("ann", "bob", "cy");
     private static final List<String> KINDS =
@@ -45,7 +48,7 @@ final class ChangesModelTest {
     private final TestShard shard = room.shard;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("skein.seeds", 8));
+        return IntStream.range(0, Integer.getInteger("skein.seeds", Schedules.seeds(12)));
     }
 
     @ParameterizedTest

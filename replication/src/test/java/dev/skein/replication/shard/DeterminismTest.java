@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.testing.Schedules;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.nodelog.IndexRange;
@@ -19,16 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that get the same entries come to the same state, however the entries were batched and however often they restarted. */
+@Tag("simulation")
 final class DeterminismTest {
 
     private static final int ENTRIES = 350;
 
     @Test
     void batchingAndRestartsChangeNoRowAtLevelOne() {
-        for (long seed = 0; seed < 25; seed++) {
+        for (long seed = 0; seed < Schedules.seeds(25); seed++) {
             TreeMap<Long, ByteString> log = log(RandomEntries.atLevel(seed, FeatureLevel.INITIAL));
             TestShard one = new TestShard(new InMemoryShardStore(), log);
             TestShard other = new TestShard(new InMemoryShardStore(), log);
@@ -43,7 +46,7 @@ final class DeterminismTest {
 
     @Test
     void deadRowsAndHousekeepingDoNotMatter() {
-        for (long seed = 0; seed < 25; seed++) {
+        for (long seed = 0; seed < Schedules.seeds(25); seed++) {
             TreeMap<Long, ByteString> log = log(RandomEntries.ofAnyLevel(seed, ENTRIES));
             TestShard one = new TestShard(new InMemoryShardStore(), log);
             TestShard other = new TestShard(new InMemoryShardStore(), log);
@@ -64,7 +67,7 @@ final class DeterminismTest {
 
     @Test
     void housekeepingLeavesNoDeadRowWhateverTheRestarts() {
-        for (long seed = 0; seed < 25; seed++) {
+        for (long seed = 0; seed < Schedules.seeds(25); seed++) {
             TestShard shard = new TestShard(new InMemoryShardStore(), log(new RandomEntries(seed)));
             replay(shard, new Random(seed), 40, true);
             shard.machine.housekeeping().tidy();

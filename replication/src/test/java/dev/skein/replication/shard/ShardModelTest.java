@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.testing.Schedules;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -20,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thousands of random schedules, each compared with {@link ShardModel} entry by entry. */
+@Tag("simulation")
 final class ShardModelTest {
 
-    private static final int SCHEDULES = 1_500;
+    private static final int SCHEDULES = Schedules.seeds(1_500);
     private static final int ENTRIES = 50;
 
     private final Map<String, Integer> kinds = new HashMap<>();

@@ -41,21 +41,40 @@ public final class Tokens {
 
     public static final String AUDIENCE = "skein-test";
 
+    private static final RSAKey SHARED_RSA = newRsaKey();
+
     public final OctetSequenceKey secret;
     public final RSAKey rsa;
     public final ECKey curve;
     public final OctetKeyPair edwards;
     private final KeyPair edwardsPair;
 
+    /** All keys are new but the RSA key, which takes seconds to generate without the optimizing compiler. */
     public Tokens() {
+        this(SHARED_RSA);
+    }
+
+    public static Tokens withOwnRsaKey() {
+        return new Tokens(newRsaKey());
+    }
+
+    private static RSAKey newRsaKey() {
+        try {
+            return new RSAKeyGenerator(2048)
+                    .keyID("rs")
+                    .algorithm(JWSAlgorithm.RS256)
+                    .generate();
+        } catch (JOSEException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private Tokens(RSAKey rsa) {
+        this.rsa = rsa;
         try {
             secret = new OctetSequenceKeyGenerator(256)
                     .keyID("hs")
                     .algorithm(JWSAlgorithm.HS256)
-                    .generate();
-            rsa = new RSAKeyGenerator(2048)
-                    .keyID("rs")
-                    .algorithm(JWSAlgorithm.RS256)
                     .generate();
             curve = new ECKeyGenerator(Curve.P_256)
                     .keyID("es")

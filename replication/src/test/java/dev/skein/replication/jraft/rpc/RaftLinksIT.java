@@ -31,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -132,6 +133,7 @@ class RaftLinksIT {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderStaysThoughAnswersTakeLongerThanItsTimeout() throws Exception {
         try (LinkedNodes nodes = LinkedNodes.three().connected()) {
             nodes.members.forEach(member -> member.wires.values().forEach(wire -> wire.late(250)));
@@ -146,6 +148,7 @@ class RaftLinksIT {
 
     /** Followers of an idle group ask nobody anything, so they can't see it themselves. */
     @Test
+    @Tag("slow")
     void soDoesOneWithNothingToSayButHeartbeats() throws Exception {
         try (LinkedNodes nodes = LinkedNodes.three().connected()) {
             nodes.members.forEach(member -> member.wires.values().forEach(wire -> wire.late(300)));

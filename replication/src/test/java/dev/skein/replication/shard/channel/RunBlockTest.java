@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.testing.Schedules;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.RandomEntries;
@@ -20,11 +21,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 final class RunBlockTest {
 
-    private static final int SCHEDULES = 60;
+    private static final int SCHEDULES = Schedules.seeds(60);
     private static final int ENTRIES = 400;
 
     @Test

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.FileTree;
 import dev.skein.core.TimeSource;
+import dev.skein.core.testing.Schedules;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -38,11 +39,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Snapshots that leave the message index out, and the files that hold it. */
 class IndexFilesTest {
@@ -167,8 +170,13 @@ class IndexFilesTest {
         return leader;
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Schedules.seeds(8));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
+    @Tag("simulation")
     void replicasThatInstallAndRebuildAgreeWithOneThatAppliedEverything(long seed) throws IOException {
         RandomEntries entries = RandomEntries.ofAnyLevel(seed, 1_600);
         Random random = new Random(seed);

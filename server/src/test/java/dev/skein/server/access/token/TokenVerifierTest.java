@@ -35,7 +35,7 @@ class TokenVerifierTest {
 
     private static final long NOW = 1_800_000_000_000L;
     private static final Tokens ISSUER = new Tokens();
-    private static final Tokens STRANGER = new Tokens();
+    private static final Tokens STRANGER = Tokens.withOwnRsaKey();
 
     @TempDir
     private static Path directory;

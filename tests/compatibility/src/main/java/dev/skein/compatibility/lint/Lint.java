@@ -3,6 +3,7 @@ package dev.skein.compatibility.lint;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -10,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
@@ -39,6 +42,9 @@ public final class Lint {
             + " -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,"
             + "picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand";
 
+    /** A large module is checked in parts, on all cores. */
+    private static final int PART_FILES_MAX = 150;
+
     private Path root = Path.of("");
     private Path module = Path.of("");
     private String classPath = "";
@@ -62,10 +68,14 @@ public final class Lint {
         List<String> exempt = Files.readAllLines(root.resolve(EXEMPT_LIST));
         List<Path> files =
                 newFiles(exempt, javaFiles(root)).stream().map(root::resolve).toList();
-        StringWriter findings = new StringWriter();
-        boolean main = passes(files, "main", ERROR_PRONE + NULL_AWAY, findings);
-        boolean test = passes(files, "test", ERROR_PRONE + " -Xep:NullAway:OFF", findings);
-        if (!main || !test) {
+        String findings = Stream.concat(
+                        parts(files, "main", ERROR_PRONE + NULL_AWAY),
+                        parts(files, "test", ERROR_PRONE + " -Xep:NullAway:OFF"))
+                .toList()
+                .parallelStream()
+                .flatMap(part -> findings(part).stream())
+                .collect(Collectors.joining());
+        if (!findings.isEmpty()) {
             throw new IllegalStateException("Static checks failed:" + System.lineSeparator() + findings);
         }
     }
@@ -129,15 +139,30 @@ public final class Lint {
         }
     }
 
-    private boolean passes(List<Path> files, String kind, String plugin, StringWriter findings) throws IOException {
-        List<String> sources = files.stream()
+    /** The files of one compilation. */
+    private record Part(List<String> sources, String plugin) {}
+
+    private Stream<Part> parts(List<Path> files, String kind, String plugin) {
+        return files.stream()
                 .filter(file -> file.startsWith(module.resolve("src/" + kind + "/java")))
                 .sorted()
                 .map(Path::toString)
-                .toList();
-        if (sources.isEmpty()) {
-            return true;
+                .gather(Gatherers.windowFixed(PART_FILES_MAX))
+                .map(sources -> new Part(sources, plugin));
+    }
+
+    private Optional<String> findings(Part part) {
+        StringWriter findings = new StringWriter();
+        try {
+            return passes(part.sources(), part.plugin(), findings)
+                    ? Optional.empty()
+                    : Optional.of(findings + System.lineSeparator());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
+    }
+
+    private boolean passes(List<String> sources, String plugin, StringWriter findings) throws IOException {
         Path output = Files.createDirectories(module.resolve("target/lint"));
         List<String> options = new ArrayList<>(List.of("--release", "25", "-encoding", "UTF-8", "-proc:none"));
         options.addAll(List.of("-Werror", "-Xlint:-options", "-implicit:none", "-d", output.toString()));

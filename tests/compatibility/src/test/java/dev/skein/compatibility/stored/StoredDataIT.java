@@ -51,12 +51,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of this build open the data directories of every release, and return what that release returned. */
 class StoredDataIT {
+    private static final Path LAST_RELEASE = Path.of("fixtures", "format-8-17151afb.zip");
 
     @TempDir
     Path directory;
@@ -71,24 +73,18 @@ class StoredDataIT {
         }
     }
 
-    static Stream<Path> releases() {
-        return Stream.of("format-1.zip", "format-6-c790b26f.zip", "format-7-2b80de5f.zip", "format-8-17151afb.zip")
-                .map(name -> Path.of("fixtures", name));
+    static Stream<Path> earlierFormats() throws IOException {
+        return fixtures().stream().filter(fixture -> !fixture.equals(LAST_RELEASE));
     }
 
-    static Stream<Path> otherFormats() throws IOException {
-        return fixtures().stream().filter(fixture -> releases().noneMatch(fixture::equals));
+    @Test
+    void keepsEverythingOfTheLastRelease() throws IOException {
+        keepsEverythingThroughUpgradeRestartAndRebuild(LAST_RELEASE);
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("otherFormats")
+    @MethodSource("earlierFormats")
     @Tag("slow")
-    void keepsEverythingOfTheFormatsBetweenReleases(Path archive) throws IOException {
-        keepsEverythingThroughUpgradeRestartAndRebuild(archive);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
     void keepsEverythingThroughUpgradeRestartAndRebuild(Path archive) throws IOException {
         Fixture fixture = Fixture.unpack(archive, directory);
         try (FixtureCluster cluster = FixtureCluster.start(fixture)) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clusters that were stopped below the served feature level, and start again with this build. */
+@Tag("slow")
 class UpgradeIT {
 
     @TempDir
@@ -49,13 +50,11 @@ class UpgradeIT {
 
     @ParameterizedTest
     @CsvSource({"format-1.zip, 1", "format-6-c790b26f.zip, 2", "format-7-2b80de5f.zip, 1"})
-    @Tag("slow")
     void theSurvivorsOfEachReleaseServeAfterARecovery(String archive, int survivors) throws IOException {
         checkLostNodes(archive, survivors);
     }
 
     @Test
-    @Tag("slow")
     void anEmptyNodeCanTakeThePlaceOfALostOne() throws IOException {
         Fixture fixture = Fixture.unpack(Path.of("fixtures", "format-1.zip"), directory);
         FileTree.delete(fixture.data("us-c"));
@@ -70,7 +69,6 @@ class UpgradeIT {
      * the messages {@code m1} to {@code m300} of {@code room}, and the first of them was then deleted.
      */
     @Test
-    @Tag("slow")
     void moreThanAPageOfLettersFromLevel6FollowTheirOriginals() throws IOException {
         Fixture fixture = Fixture.unpack(Path.of("src/test/resources/level-6-dead-letters.zip"), directory);
 

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -113,6 +114,7 @@ class AdminActionsIT {
     }
 
     @Test
+    @Tag("slow")
     void aRecordOutlivesItsNodeReachesANodeThatWasDownAndNeedsNoQuorum() {
         cluster.crash(List.of("c"));
         try {

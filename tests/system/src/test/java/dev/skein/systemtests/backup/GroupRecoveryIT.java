@@ -46,6 +46,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -286,6 +287,7 @@ class GroupRecoveryIT {
     }
 
     @Test
+    @Tag("slow")
     void aBacklogInTooManyChannelsIsReportedAndDeliveredWhole() {
         await(client.admin().createNamespace(NamespaceSpec.named("wide").withShards(2)));
         create(GroupSpec.of("wide", "wide:*"));

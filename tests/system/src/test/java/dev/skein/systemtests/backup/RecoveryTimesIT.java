@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Forced recoveries that the epochs and log times in a backup do not date. A restore needs their recorded times. */
+@Tag("slow")
 class RecoveryTimesIT {
 
     private static final EdgeOptions OPEN = EdgeOptions.defaults().withHistory(EdgeClients.ANYONE);
@@ -51,7 +52,6 @@ class RecoveryTimesIT {
     Path backup;
 
     @Test
-    @Tag("slow")
     void onlyTheControlGroupIsForced(@TempDir Path data) throws IOException {
         try (RunningCluster cluster =
                 aCluster().withRegions("eu").withZones(5).withShards(1).start(data)) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A restore that is interrupted, and run again later. */
@@ -62,6 +63,7 @@ class ResumedRestoreIT extends SingleNodeBackups {
     }
 
     @Test
+    @Tag("slow")
     void anErasureAfterTheBackupAppliesAndEndsAnInterruptedRestore() {
         createNamespace(NamespaceSpec.named("rooms").withShards(1).withParticipants());
         changeRoom("rooms:a", RoomChange.create(), RoomChange.add("zed"));

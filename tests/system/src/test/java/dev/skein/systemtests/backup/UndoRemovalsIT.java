@@ -181,6 +181,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
+    @Tag("slow")
     void anErasedUserStaysErasedAndALaterUserOfThatNameDoesNot() {
         createNamespace(
                 NamespaceSpec.named("erased").withShards(2).withChanges().withParticipants());
@@ -224,6 +225,7 @@ class UndoRemovalsIT extends SingleNodeBackups {
     }
 
     @Test
+    @Tag("slow")
     void aMarkerThatWasReplacedBeforeItsUsersErasureStaysRemoved() {
         createNamespace(
                 NamespaceSpec.builder("marks").preset(Preset.CHAT).build().withShards(1));

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --wait} returns once the payload is in no file of any node, or names the nodes that may still have it. */
+@Tag("slow")
 class ErasureCommandIT {
 
     private final List<SkeinServer> nodes = new ArrayList<>();
@@ -67,7 +68,6 @@ class ErasureCommandIT {
     }
 
     @Test
-    @Tag("slow")
     void erasingAUserResumesWhenEveryNodeIsBack(@TempDir Path data) throws IOException {
         SmallConfig config = new SmallConfig(data, "a", "b", "c");
         nodes.addAll(config.startFounders());

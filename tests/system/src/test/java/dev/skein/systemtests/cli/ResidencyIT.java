@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class ResidencyIT {
     }
 
     @Test
+    @Tag("slow")
     void aNewRestrictionRemovesTheReplicaElsewhereAsPlanned() {
         skein(0, "publish room kept");
         String dumpInUs = "dump default/0 --node-endpoint " + nodes.get(3).clientAddress();

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ class SummarisedSubscriptionIT {
     }
 
     @Test
+    @Tag("slow")
     void messagesArriveExactlyAndReactionsAsTotalsAlsoAcrossAReconnect() {
         react(0, 600);
         Viewer ann = new Viewer();

@@ -22,12 +22,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leaderships are handed over and come back while every region publishes: no publish fails, and none takes effect twice. */
 @ExtendWith(EvidenceOnFailure.class)
+@Tag("slow")
 class DrainIT {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap");

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster becomes smaller again: a node leaves for good, and takes nothing with it. */
 @ExtendWith(EvidenceOnFailure.class)
+@Tag("slow")
 class NodeRemovalIT {
 
     private static final List<String> ROOMS =
@@ -84,7 +85,6 @@ class NodeRemovalIT {
     }
 
     @Test
-    @Tag("slow")
     void theFirstRegionLeavesWithItsControlVoteAndTheNextIsRefused() throws IOException {
         try (RunningCluster cluster = aCluster()
                         .withRegions("us", "eu", "ap", "sa")

@@ -26,10 +26,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker and a pattern subscription go on when their node is drained, and when the home region is lost. */
+@Tag("slow")
 class ConsumersFailoverIT {
     private static final int CHANNELS = 12;
 

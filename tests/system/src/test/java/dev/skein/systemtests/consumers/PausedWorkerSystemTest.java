@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker's process is paused for longer than a lease, and finds deliveries in its socket when it resumes. */
+@Tag("slow")
 class PausedWorkerSystemTest {
     private static final String GROUP = "paused";
     private static final String HANDLED = "handled ";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fixed seeds, which together have every kind of operation. {@code scripts/model} runs fresh ones. */
+@Tag("slow")
 class ModelIT {
     private static final Seed LONG = new Seed(31_608, 40);
     private static final Seed CHANGES = new Seed(41, 40);
@@ -39,31 +40,26 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void everyReaderAgreesWithTheModelInALongSequence(@TempDir Path directory) throws IOException {
         run(LONG, directory, Optional.empty());
     }
 
     @Test
-    @Tag("slow")
     void everyReaderAgreesWithTheModelWhenMessagesChange(@TempDir Path directory) throws IOException {
         run(CHANGES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
     }
 
     @Test
-    @Tag("slow")
     void everyReaderAgreesWithTheModelWhenARecoveryLosesWhatABackupHas(@TempDir Path directory) throws IOException {
         run(LOSSES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
     }
 
     @Test
-    @Tag("slow")
     void everyUserAgreesWithTheModelWhenParticipantsChange(@TempDir Path directory) throws IOException {
         run(PARTICIPANTS, directory, Optional.empty());
     }
 
     @Test
-    @Tag("slow")
     void everyUserAgreesWithTheModelWhenRoomChangesAreCompacted(@TempDir Path directory) throws IOException {
         run(COMPACTION, directory, Optional.empty());
     }
@@ -74,7 +70,6 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void aRestoreToBeforeAResetKeepsTheProgressOfThatTime(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
                 new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false, false, false),
@@ -92,7 +87,6 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void aRestoreKeepsMessagesFromBeforeRetentionByKeyWasSwitchedOn(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
                 new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false),
@@ -107,7 +101,6 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void anErasureWaitsForTheReplicaThatResidencyHasJustMovedAway(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
                 new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false),
@@ -119,7 +112,6 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void participantsOutliveTheirChanges(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(
@@ -150,7 +142,6 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void seenByAndWhoReactedFollowTheRoom(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(
@@ -172,7 +163,6 @@ class ModelIT {
     }
 
     @Test
-    @Tag("slow")
     void aRoomOutlivesTheCompactionOfItsChanges(@TempDir Path directory) throws IOException {
         String room = "red:room.1";
         List<Operation> steps = List.of(

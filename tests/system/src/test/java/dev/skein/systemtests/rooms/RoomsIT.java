@@ -151,6 +151,7 @@ class RoomsIT {
     }
 
     @Test
+    @Tag("slow")
     void aPageOfLargeEntriesEndsEarlyAndSkipsNoRoom() {
         createNamespace("large");
         for (int i = 0; i < 40; i++) {
@@ -171,6 +172,7 @@ class RoomsIT {
     }
 
     @Test
+    @Tag("slow")
     void aWatchIsExactAgainAfterItsNodeHasCrashed() {
         createNamespace("live");
         Stream.of("live:a", "live:b", "live:c").forEach(room -> create(room, "ann", "bob"));

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each common mistake fails the client's calls with one sentence that names the likely cause and the next step. */
 @Timeout(120)
+@Tag("slow")
 class ClientDiagnosisIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

@@ -24,7 +24,8 @@ public final class FileThreads implements AutoCloseable {
     private final ExecutorService threads;
 
     public FileThreads(String name, int count) {
-        threads = Executors.newFixedThreadPool(count, Thread.ofVirtual().name(name).factory());
+        threads = Executors.newFixedThreadPool(
+                count, Thread.ofVirtual().name(name).factory());
     }
 
     public static FileThreads readers() {

@@ -1,4 +1,4 @@
-package dev.skein.compatibility;
+package dev.skein.systemtests;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
