@@ -68,6 +68,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <kafka.version>4.4.0</kafka.version>
     <jnats.version>2.27.0</jnats.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
@@ -280,6 +281,7 @@
           <exclusion><groupId>org.bouncycastle</groupId><artifactId>bcprov-lts8on</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

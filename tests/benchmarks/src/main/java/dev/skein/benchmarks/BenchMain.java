@@ -5,6 +5,8 @@ import dev.skein.benchmarks.age.AgePlan;
 import dev.skein.benchmarks.age.AgeReport;
 import dev.skein.benchmarks.age.Part;
 import dev.skein.benchmarks.backup.BackupBench;
+import dev.skein.benchmarks.chat.ChatBench;
+import dev.skein.benchmarks.chat.ChatRow;
 import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.report.BarChart;
@@ -72,7 +74,11 @@ public final class BenchMain implements Callable<Integer> {
             description = "Which workloads (throughput,latency).")
     private List<String> workloads = List.of("throughput", "latency");
 
-    @Option(names = "--peers", split = ",", paramLabel = "NAME", description = "kafka, nats, or both (none).")
+    @Option(
+            names = "--peers",
+            split = ",",
+            paramLabel = "NAME",
+            description = "kafka, nats, or both; postgresql for chat (none).")
     private List<String> peers = List.of();
 
     @Option(
@@ -97,7 +103,7 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--repeat", paramLabel = "N", description = "Runs of which the median counts (${DEFAULT-VALUE}).")
     private int repeat = 3;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "Length of one run (10).")
+    @Option(names = "--seconds", paramLabel = "S", description = "Length of one run (10; 3 for chat).")
     private @Nullable Integer seconds;
 
     @Option(
@@ -171,7 +177,8 @@ public final class BenchMain implements Callable<Integer> {
             names = "--parts",
             split = ",",
             paramLabel = "NAME",
-            description = "Parts of age: heap, storage, crash, snapshot, files, wipe, expiry, full-disk, apply (all).")
+            description = "Parts of age: heap, storage, crash, snapshot, files, wipe, expiry, full-disk, apply (all)."
+                    + " Parts of chat: such as http, :send or grpc:open (all).")
     private List<String> parts = List.of();
 
     @Option(names = "--scale", paramLabel = "X", description = "Multiplies the sizes of age (1; 0.02 with --quick).")
@@ -180,7 +187,7 @@ public final class BenchMain implements Callable<Integer> {
     @Option(
             names = "--chat",
             paramLabel = "FILE",
-            description = "Recorded chat for wan-chat and backup (generated chat).")
+            description = "Recorded chat for chat, wan-chat and backup (generated chat).")
     private @Nullable Path chat;
 
     @Option(names = "--threads", description = "Also prints CPU time and context switches by server thread name.")
@@ -198,7 +205,7 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--keep", description = "Leaves data and logs of the servers.")
     private boolean keep;
 
-    @Option(names = "--tls", description = "TLS for clients and between servers, for Skein and NATS.")
+    @Option(names = "--tls", description = "TLS for clients and between servers, for Skein, NATS and PostgreSQL.")
     private boolean tls;
 
     @Option(
@@ -237,6 +244,7 @@ public final class BenchMain implements Callable<Integer> {
     private static String[] workloadLines() {
         List<String> lines = new ArrayList<>(List.of("", "Workloads:"));
         Workloads.all().forEach(each -> lines.add(String.format(Locale.ROOT, "  %-15s %s", each.name(), each.about())));
+        lines.add(String.format(Locale.ROOT, "  %-15s %s", ChatBench.NAME, ChatBench.ABOUT));
         lines.add(String.format(Locale.ROOT, "  %-15s %s", AgeBench.NAME, AgeBench.ABOUT));
         lines.add(String.format(Locale.ROOT, "  %-15s %s", BackupBench.NAME, BackupBench.ABOUT));
         return lines.toArray(String[]::new);
@@ -246,6 +254,9 @@ public final class BenchMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (workloads.contains(ChatBench.NAME)) {
+            return chat();
+        }
         if (workloads.contains(AgeBench.NAME)) {
             return age();
         }
@@ -277,14 +288,54 @@ public final class BenchMain implements Callable<Integer> {
         return bench.anyFailed() ? FAILED : 0;
     }
 
-    /** Age and backup start their own clusters. */
+    /** Chat, age and backup start their own clusters. */
     private void checkAlone(String name) {
         Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), name + " alone");
-        Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload " + name);
         Checks.check(releases.isEmpty(), "release", String.join(",", releases), "none with the workload " + name);
         Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload " + name);
-        Checks.check(!tls, "tls", tls, "false with the workload " + name);
-        Checks.check(jvm.equals(C1), "jvm", jvm, "c1 with the workload " + name);
+        Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
+        if (name.equals(ChatBench.NAME)) {
+            peers.forEach(peer -> Checks.check(peer.equals(ChatBench.PEER), "peers", peer, ChatBench.PEER));
+            Checks.check(!withoutSkein, "without-skein", true, "false with the workload " + name);
+        } else {
+            Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload " + name);
+            Checks.check(!tls, "tls", tls, "false with the workload " + name);
+            Checks.check(jvm.equals(C1), "jvm", jvm, "c1 with the workload " + name);
+        }
+    }
+
+    private int chat() throws IOException, InterruptedException {
+        checkAlone(ChatBench.NAME);
+        Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
+        Progress progress = Progress.timed();
+        Settings settings = settings(progress);
+        progress.say(Machine.describe());
+        ChatBench.Plan plan = new ChatBench.Plan(
+                settings.chat().orElseGet(() -> Chat.generate(1)),
+                channels.isEmpty() ? ChatBench.ROOMS.subList(0, quick ? 1 : 2) : channels,
+                parts,
+                skeinJvm(),
+                !peers.isEmpty(),
+                tls,
+                settings.warmup(),
+                seconds == null ? Duration.ofSeconds(quick ? 1 : 3) : settings.measure(),
+                repeat,
+                data == null ? Runs.newDirectory("bench") : data,
+                keep);
+        List<ChatRow> rows = new ChatBench(plan, progress).run();
+        System.out.print(ChatRow.table(rows));
+        writeRows(rows);
+        return 0;
+    }
+
+    private void writeRows(List<?> rows) throws IOException {
+        if (json != null) {
+            Files.createDirectories(json.toAbsolutePath().getParent());
+            JsonMapper.builderWithJackson2Defaults()
+                    .build()
+                    .writeValue(json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rows));
+            System.out.println("json: " + json);
+        }
     }
 
     private int age() throws IOException {
@@ -311,7 +362,6 @@ public final class BenchMain implements Callable<Integer> {
 
     private int backup() throws IOException {
         checkAlone(BackupBench.NAME);
-        Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
         Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
         Progress progress = Progress.timed();
         progress.say(Machine.describe());
@@ -320,14 +370,7 @@ public final class BenchMain implements Callable<Integer> {
         List<Map<String, Object>> rounds =
                 BackupBench.run(new BackupBench.Plan(lines, repeat, directory, keep, skeinJavaOptions), progress);
         System.out.print(BackupBench.table(rounds));
-        if (json != null) {
-            Files.createDirectories(json.toAbsolutePath().getParent());
-            JsonMapper.builderWithJackson2Defaults()
-                    .build()
-                    .writeValue(
-                            json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rounds));
-            System.out.println("json: " + json);
-        }
+        writeRows(rounds);
         return 0;
     }
 

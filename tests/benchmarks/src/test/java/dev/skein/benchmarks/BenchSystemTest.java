@@ -82,6 +82,14 @@ class BenchSystemTest {
         assertTrue(row.get("deliveryP99Ms").asDouble() > 0, row::toString);
     }
 
+    @Test
+    void everyOperationOfAChatIsAnsweredOverTls() throws IOException {
+        JsonNode row = runOnce("chat", "--tls", "--channels=1", "--warmup=0");
+
+        assertEquals("connect", row.get("operation").asString());
+        assertTrue(row.get("perSecond").asDouble() > 0, row::toString);
+    }
+
     private JsonNode runOnce(String workload, String... more) throws IOException {
         Path json = folder.resolve("rows.json");
         Path data = folder.resolve("data");

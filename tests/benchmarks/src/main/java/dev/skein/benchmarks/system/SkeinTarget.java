@@ -58,12 +58,12 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders) implemen
             Set.of("fanout-sockets", "gateways", "audience", "neighbour", "participants", "reactions", "broadcast");
 
     /** Some workloads have all subscribers at one node, on purpose. */
-    private static final Map<String, Object> NOBODY_MOVES = Map.of("shedding", Map.of("settled", "24h"));
+    static final Map<String, Object> NOBODY_MOVES = Map.of("shedding", Map.of("settled", "24h"));
 
     private static final String REGION = "us";
 
     /** Jars of other systems' clients: servers run without them. */
-    private static final List<String> NOT_OURS = List.of("kafka-clients", "jnats");
+    private static final List<String> NOT_OURS = List.of("kafka-clients", "jnats", "postgresql");
 
     @Override
     public List<Durability> durabilities() {

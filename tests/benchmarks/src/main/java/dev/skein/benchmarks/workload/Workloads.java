@@ -43,7 +43,7 @@ public final class Workloads {
     public static Workload named(String name) {
         List<Workload> found =
                 ALL.stream().filter(each -> each.name().equals(name)).toList();
-        Checks.check(!found.isEmpty(), "workload", name, "one of " + names() + ", age, backup");
+        Checks.check(!found.isEmpty(), "workload", name, "one of " + names() + ", chat, age, backup");
         return found.get(0);
     }
 

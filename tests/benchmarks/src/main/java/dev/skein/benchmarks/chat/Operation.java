@@ -1,0 +1,21 @@
+package dev.skein.benchmarks.chat;
+
+/** What an application does. */
+enum Operation {
+    CONNECT("connect"),
+    LIST("list rooms"),
+    OPEN("open a room"),
+    OPEN_LOCALLY("open a room, local"),
+    SCROLL_BACK("scroll back"),
+    SEND("send"),
+    SEND_AND_OPEN("send, then open"),
+    REACT("react"),
+    MARK_READ("mark as read"),
+    WEBHOOK("send to a webhook");
+
+    final String words;
+
+    Operation(String words) {
+        this.words = words;
+    }
+}
