@@ -44,6 +44,7 @@ class ReadConfirmationsTest {
     @Test
     void aLeaderThatCannotConfirmYetIsAskedAgainForAllWhoWait() {
         List<CompletableFuture<Void>> reads = List.of(confirmations.confirm(), confirmations.confirm());
+        pass(5);
         questions.forEach(question -> question.completeExceptionally(new IllegalStateException("nothing committed")));
         pass(100);
         assertEquals(3, questions.size());
@@ -62,6 +63,30 @@ class ReadConfirmationsTest {
 
         assertTrue(early.isDone());
         assertFalse(late.isDone());
+    }
+
+    @Test
+    void readsThatArriveDuringAQuestionShareTheNextOne() {
+        confirmations.confirm();
+        List<CompletableFuture<Void>> later = List.of(confirmations.confirm(), confirmations.confirm());
+        assertEquals(1, questions.size());
+
+        questions.get(0).complete(null);
+        assertEquals(2, questions.size());
+        questions.get(1).complete(null);
+
+        later.forEach(read -> assertTrue(read.isDone()));
+    }
+
+    @Test
+    void aReadDoesNotWaitForTheAnswerOfADistantLeader() {
+        confirmations.confirm();
+        CompletableFuture<Void> later = confirmations.confirm();
+
+        pass(ReadConfirmations.GATHER_NANOS / 1_000_000);
+        questions.get(1).complete(null);
+
+        assertTrue(later.isDone());
     }
 
     @Test
