@@ -68,6 +68,9 @@ public interface Replication extends AutoCloseable {
     /** Services to offer on the node-to-node port. */
     List<BindableService> services();
 
+    /** While on, leadership does not return to this node. It can still be elected, and take over in a drain. */
+    default void starting(boolean on) {}
+
     /** Hands all leaderships away and takes none while on; see {@link #leaderships()}. */
     void drain(boolean on);
 

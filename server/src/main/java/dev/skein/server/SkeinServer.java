@@ -152,6 +152,7 @@ public final class SkeinServer implements AutoCloseable {
                     config.node().isGateway()
                             ? new ControlFollower(context, house, failed::complete)
                             : StandardParts.replication(context, failed::complete));
+            replication.starting(true);
             replication.onControl(context.peers()::update);
             ClientAccess access = cleanup.add(ClientAccess.start(config, time, replication, house, metrics));
             ClientAccess.watchRequirement(config.node(), replication, failed::complete);
@@ -285,6 +286,7 @@ public final class SkeinServer implements AutoCloseable {
             }
             house.every(ISOLATION_CHECK_MILLIS, () -> draining.cutOff(role.isCutOff()));
             draining.opened(replication.quarantined().isPresent());
+            replication.starting(false);
             phases.end("ports");
             log.info("started in {}", phases.summary());
             started = true;

@@ -100,7 +100,7 @@ public final class HostedShard implements ShardReplica {
         this.presence =
                 new HostedPresence(machine, proposer, time, this::noLeases, () -> state.refusal, state::requireRunning);
         this.snapshots = new ShardSnapshots(shard, machine, archive, environment);
-        this.duties = new LeaderDuties(shard, machine, proposer, presence, time);
+        this.duties = new LeaderDuties(shard, machine, proposer, presence, time, environment.transfers());
         this.confirmations =
                 new ReadConfirmations(millis -> state.requireLog().confirmRead(millis), environment.timer(), time);
         ShardLeadership leadership =

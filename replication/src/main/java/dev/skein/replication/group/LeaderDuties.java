@@ -26,14 +26,20 @@ final class LeaderDuties {
     private CleanupDuty cleanup;
     private long cleanupTerm;
 
-    LeaderDuties(ShardId shard, ShardMachine machine, Proposer proposer, HostedPresence presence, TimeSource time) {
+    LeaderDuties(
+            ShardId shard,
+            ShardMachine machine,
+            Proposer proposer,
+            HostedPresence presence,
+            TimeSource time,
+            TransferPace pace) {
         this.shard = shard;
         this.machine = machine;
         this.proposer = proposer;
         this.presence = presence;
         this.time = time;
         this.cleanup = new CleanupDuty(shard, machine, proposer);
-        this.transfer = new TransferDuty(shard, time);
+        this.transfer = new TransferDuty(shard, time, pace);
     }
 
     /** One turn in the term in which this replica leads. */

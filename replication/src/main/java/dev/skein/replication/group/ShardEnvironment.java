@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * @param timer one thread for lingering publishes, and for questions to a leader that are asked again
  * @param snapshotWriter the threads that write snapshots and index files
  * @param catchUpRate limits what is copied from other replicas
+ * @param transfers spaces the transfers of leadership
  * @param unapplied bytes of publishes that this node has taken and not yet answered
  * @param snapshotEntries entries between snapshots. Higher: longer replay at start. Lower: more snapshot writing
  * @param snapshotBytes bytes of entries between snapshots, likewise
@@ -31,6 +32,7 @@ public record ShardEnvironment(
         ScheduledExecutorService timer,
         Executor snapshotWriter,
         CatchUpRate catchUpRate,
+        TransferPace transfers,
         ByteBudget unapplied,
         long snapshotEntries,
         long snapshotBytes,

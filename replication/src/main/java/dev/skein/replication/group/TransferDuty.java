@@ -27,6 +27,7 @@ final class TransferDuty {
 
     private final ShardId shard;
     private final TimeSource time;
+    private final TransferPace pace;
 
     private Optional<ShardLog.Settled> settled = Optional.empty();
     private long settledNanos;
@@ -34,7 +35,8 @@ final class TransferDuty {
     private long lastAttemptTerm;
     private long pauseNanos = attempts.next().toNanos();
 
-    TransferDuty(ShardId shard, TimeSource time) {
+    TransferDuty(ShardId shard, TimeSource time, TransferPace pace) {
+        this.pace = pace;
         this.shard = shard;
         this.time = time;
         this.lastAttemptNanos = time.nanoTime();
@@ -48,7 +50,7 @@ final class TransferDuty {
             settledNanos = now;
         }
         boolean stable = now - settledNanos >= TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS);
-        if ((stable || directive.urgent()) && now - lastAttemptNanos > pauseNanos) {
+        if (((stable && pace.isFree(now)) || directive.urgent()) && now - lastAttemptNanos > pauseNanos) {
             directive.leaderWanted().ifPresent(target -> transfer(log, target, term, now));
         }
     }
@@ -59,6 +61,7 @@ final class TransferDuty {
             // The target lags, or members are changing. Publishing was not paused, so the next tick may try again.
             return;
         }
+        pace.began(now);
         if (term != lastAttemptTerm) {
             attempts.reset();
         }

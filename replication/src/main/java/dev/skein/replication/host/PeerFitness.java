@@ -87,7 +87,7 @@ final class PeerFitness implements LeaderChoice.Sight {
 
     private void updateProbation(NodeId node, boolean hearsAny) {
         Probation probation = probations.computeIfAbsent(node, unknown -> new Probation());
-        if (links.mayLead(node) && !links.isSlow(node)) {
+        if (links.mayLead(node) && !links.isSlow(node) && !links.isStarting(node)) {
             probation.healthy(links.processId(node), time.nanoTime());
         } else {
             probation.unhealthy(hearsAny, time.nanoTime());

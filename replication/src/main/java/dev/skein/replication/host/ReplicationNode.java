@@ -83,6 +83,7 @@ public final class ReplicationNode implements Replication {
     private volatile Optional<String> quarantined = Optional.empty();
     private volatile boolean controlRuns;
     private volatile boolean draining;
+    private volatile boolean starting;
     private volatile boolean closed;
 
     // Owned by the host thread.
@@ -119,6 +120,7 @@ public final class ReplicationNode implements Replication {
             return;
         }
         opened.startLinks(linkService);
+        opened.starting(starting);
         opened.startControl(control);
         controlRuns = true;
         checkAccess(control.loggedRevocations().addTo(control.state()));
@@ -387,6 +389,15 @@ public final class ReplicationNode implements Replication {
     @Override
     public Optional<Balancing> balancing() {
         return host().flatMap(ShardHost::balancer);
+    }
+
+    @Override
+    public void starting(boolean on) {
+        starting = on;
+        RunningNode node = running;
+        if (node != null) {
+            node.starting(on);
+        }
     }
 
     @Override

@@ -272,6 +272,13 @@ final class RunningNode {
                 reason -> fatal.failed(new IOException(reason)));
     }
 
+    void starting(boolean on) {
+        JRaftRuntime present = runtime;
+        if (present != null) {
+            present.links().starting(on);
+        }
+    }
+
     private NodeEraser startEraser(ControlGroup group, JRaftRuntime present) {
         NodeEraser started = new NodeEraser(
                 config,

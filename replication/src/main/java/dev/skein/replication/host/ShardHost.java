@@ -24,6 +24,7 @@ import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardDirective;
 import dev.skein.replication.group.ShardEnvironment;
 import dev.skein.replication.group.ShardLog;
+import dev.skein.replication.group.TransferPace;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
 import dev.skein.replication.jraft.adapter.GroupSetup;
@@ -167,6 +168,7 @@ final class ShardHost {
                 threads.linger,
                 threads.snapshots,
                 catchUpRate,
+                new TransferPace(config.time().nanoTime()),
                 ByteBudget.ofHeap(),
                 config.snapshotEntries(),
                 config.snapshotBytes(),

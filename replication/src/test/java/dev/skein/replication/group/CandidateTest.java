@@ -75,6 +75,7 @@ class CandidateTest {
                 new VirtualTimer(time),
                 Runnable::run,
                 new CatchUpRate(CatchUpRate.BYTES_PER_SECOND_DEFAULT, time),
+                new TransferPace(time.nanoTime()),
                 unapplied,
                 1_000,
                 1 << 20,

@@ -82,7 +82,7 @@ final class LedShard extends ProposalLog implements AutoCloseable {
         proposer =
                 new Proposer(() -> this, new LogClock(time), time, ByteBudget.ofHeap(), timer, machine::logTimeMillis);
         presence = new HostedPresence(machine, proposer, time, Optional::empty, Optional::empty, () -> {});
-        duties = new LeaderDuties(ID, machine, proposer, presence, time);
+        duties = new LeaderDuties(ID, machine, proposer, presence, time, new TransferPace(time.nanoTime()));
         proposer.open(++term);
     }
 

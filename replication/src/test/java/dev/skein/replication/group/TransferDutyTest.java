@@ -22,7 +22,8 @@ class TransferDutyTest {
     private static final ShardDirective URGENT = directive(Optional.of(new NodeId("us-a")), true);
 
     private final VirtualTime time = new VirtualTime();
-    private final TransferDuty duty = new TransferDuty(new ShardId("default", 0), time);
+    private final TransferPace pace = new TransferPace(time.nanoTime());
+    private final TransferDuty duty = new TransferDuty(new ShardId("default", 0), time, pace);
     private final Log log = new Log();
 
     @BeforeEach
@@ -51,6 +52,21 @@ class TransferDutyTest {
         log.changing = false;
         assertEquals(0, attempts(PREFERRED, SETTLE_MILLIS));
         assertEquals(1, attempts(PREFERRED, TICK_MILLIS));
+    }
+
+    @Test
+    void aNodeGivesAwayOneShardInATickUnlessItIsUrgent() {
+        TransferDuty other = new TransferDuty(new ShardId("default", 1), time, pace);
+        Log otherLog = new Log();
+        other.tick(otherLog, STAY, 1);
+        attempts(STAY, SETTLE_MILLIS);
+
+        assertEquals(1, attempts(PREFERRED, TICK_MILLIS));
+        other.tick(otherLog, PREFERRED, 1);
+        assertEquals(0, otherLog.attempts);
+
+        other.tick(otherLog, URGENT, 1);
+        assertEquals(1, otherLog.attempts);
     }
 
     @Test

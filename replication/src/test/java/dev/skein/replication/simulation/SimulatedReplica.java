@@ -21,6 +21,7 @@ import dev.skein.replication.group.Proposal;
 import dev.skein.replication.group.ShardDirective;
 import dev.skein.replication.group.ShardEnvironment;
 import dev.skein.replication.group.ShardLog;
+import dev.skein.replication.group.TransferPace;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
@@ -112,6 +113,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
                 new VirtualTimer(time),
                 Runnable::run,
                 new CatchUpRate(CatchUpRate.BYTES_PER_SECOND_DEFAULT, time),
+                new TransferPace(time.nanoTime()),
                 ByteBudget.ofHeap(),
                 6 + random.nextInt(20),
                 1 << 20,

@@ -45,6 +45,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +101,16 @@ public final class RaftLinks implements AutoCloseable {
                 new LatencyWatch(environment.disk(), environment.time().nanoTime());
         long processId = ThreadLocalRandom.current().nextLong();
         setup = new LinkSetup(
-                config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence, latency, processId);
+                config,
+                environment,
+                threads,
+                metrics,
+                answerTimes,
+                () -> unheard,
+                () -> fence,
+                latency,
+                processId,
+                new AtomicBoolean(true));
         requests = new RaftRequests(setup, new SenderGate(environment.time()));
         earlyElections = new EarlyElections(setup, peers, requests::stand);
         service = new LinkService(setup, requests, inbound);
@@ -194,6 +204,16 @@ public final class RaftLinks implements AutoCloseable {
     public boolean mayLead(NodeId peer) {
         PeerLink link = peers.get(peer);
         return link != null && link.isUp() && !link.isReluctant() && hears(peer);
+    }
+
+    /** Tells the peers whether this node is still starting, which it is at first. */
+    public void starting(boolean on) {
+        setup.starting().set(on);
+    }
+
+    public boolean isStarting(NodeId peer) {
+        PeerLink link = peers.get(peer);
+        return link != null && link.isStarting();
     }
 
     /** Whether a node, which may be this one, is much slower than most others. See {@link LatencyWatch}. */

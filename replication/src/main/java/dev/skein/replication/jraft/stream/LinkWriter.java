@@ -134,6 +134,7 @@ final class LinkWriter {
                 }
                 setup.latency().own().ifPresent(next::setLatency);
                 LinkFrames message = next.setReluctant(!setup.disk().wantsLeadership())
+                        .setStarting(setup.starting().get())
                         .addAllUnheard(setup.unheard().get())
                         .setAnswerMillis((int) setup.answerTimes().typicalMillis())
                         .build();

@@ -86,6 +86,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private volatile long reachedNanos;
     private volatile long pingedNanos;
     private volatile boolean reluctant;
+    private volatile boolean starting;
     private volatile @Nullable NodeLatency latency;
     private volatile @Nullable ClientCallStreamObserver<LinkFrames> requests;
     private volatile @Nullable LinkWriter writer;
@@ -249,6 +250,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             open(message);
         }
         reluctant = message.getReluctant();
+        starting = message.getStarting();
         owner.said(heardNanos, message.getUnheardList());
         if (message.hasLatency()) {
             latency = message.getLatency();
@@ -374,6 +376,10 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     /** Whether the peer said last that it wants no leadership. */
     boolean isReluctant() {
         return reluctant;
+    }
+
+    boolean isStarting() {
+        return starting;
     }
 
     Optional<NodeLatency> latency() {

@@ -85,6 +85,12 @@ public final class PeerLink implements OutgoingStream.Owner {
         return stream != null && stream.isReluctant();
     }
 
+    /** Whether the peer does not serve clients yet. */
+    public boolean isStarting() {
+        OutgoingStream stream = up;
+        return stream != null && stream.isStarting();
+    }
+
     /** Changes when the peer restarts; 0 if its release does not tell. */
     public long processId() {
         return processId;

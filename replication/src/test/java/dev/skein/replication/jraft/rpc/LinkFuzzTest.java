@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -139,7 +140,8 @@ final class LinkFuzzTest {
                 List::of,
                 () -> (node, incarnation) -> false,
                 new LatencyWatch(DiskFitness.WELL, 0),
-                1);
+                1,
+                new AtomicBoolean());
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
         return new InboundLink(
                 setup,
