@@ -9,6 +9,9 @@ public final class FoldedViews {
     private FoldedViews() {}
 
     public static FoldedHistoryResponse apply(FoldedHistoryResponse shared, FoldedView view) {
+        if (view.getRead() == shared.getRead() && view.getOwn().isEmpty()) {
+            return shared;
+        }
         FoldedHistoryResponse.Builder page = shared.toBuilder().setRead(view.getRead());
         BitSet own = BitSet.valueOf(view.getOwn().asReadOnlyByteBuffer());
         for (int message = 0, bit = 0; bit < own.length(); message++) {

@@ -151,6 +151,11 @@ public interface ShardReplica {
         throw unsupported("folded history");
     }
 
+    /** The result of {@link #readFolded}, if it needs no read of the store. Never waits, so event loops may call it. */
+    default Optional<ReadFoldedResponse> readFoldedFromMemory(ReadFoldedRequest request) {
+        return Optional.empty();
+    }
+
     /** A user's unread counts in channels of this shard. May wait for the disk. */
     default List<UnreadCount> countUnread(ReadUnreadRequest request) {
         throw unsupported("unread counts");

@@ -270,6 +270,12 @@ public final class HostedShard implements ShardReplica {
     }
 
     @Override
+    public Optional<ReadFoldedResponse> readFoldedFromMemory(ReadFoldedRequest request) {
+        state.requireRunning();
+        return machine.readFoldedFromMemory(request);
+    }
+
+    @Override
     public List<UnreadCount> countUnread(ReadUnreadRequest request) {
         return history.read(() -> machine.countUnread(request));
     }

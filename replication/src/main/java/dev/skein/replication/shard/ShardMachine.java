@@ -287,6 +287,7 @@ public final class ShardMachine implements AutoCloseable {
         housekeeping.pause();
         indexer.stop();
         guard.begin();
+        reader.recentPages().forgetAll();
         try {
             load.run();
             indexer.restart();
@@ -316,6 +317,11 @@ public final class ShardMachine implements AutoCloseable {
     /** See {@link dev.skein.replication.ShardReplica#readFolded}. */
     public ReadFoldedResponse readFolded(ReadFoldedRequest request) {
         return reader.readFolded(request);
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#readFoldedFromMemory}. */
+    public Optional<ReadFoldedResponse> readFoldedFromMemory(ReadFoldedRequest request) {
+        return reader.readFoldedFromMemory(request);
     }
 
     /** See {@link dev.skein.replication.ShardReplica#countUnread}. */
@@ -476,6 +482,7 @@ public final class ShardMachine implements AutoCloseable {
     @Override
     public void close() {
         loseFollowers();
+        reader.recentPages().forgetAll();
         exports.close();
         indexer.stop();
     }
@@ -524,6 +531,7 @@ public final class ShardMachine implements AutoCloseable {
                 broke(e);
                 throw e;
             }
+            tails.report(reader.recentPages());
             show(!breaksTails);
             deliveries = breaksTails ? List.of() : followers.pick(tails.slices, tails.gaps, tails.trimmed);
             tails.gaps.forEach(each -> scanner.removed(each.channel(), each.gap()));
@@ -562,6 +570,7 @@ public final class ShardMachine implements AutoCloseable {
     /** @param continues whether the state follows from the last one by the batch's events */
     private void show(boolean continues) {
         consumerHeaders = state.consumers.show();
+        reader.recentPages().applied(state.progress.index);
         applied = state.progress.point();
         policy = state.progress.policy;
         thinsLog = ChannelLimits.thinsLog(state.progress);

@@ -8,6 +8,7 @@ import dev.skein.replication.shard.channel.RemovalCause;
 import dev.skein.replication.shard.channel.RemovalListener;
 import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.channel.TrimmedRun;
+import dev.skein.replication.shard.read.RecentPages;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
@@ -60,6 +61,29 @@ final class TailEvents implements RemovalListener {
         if (run.wasReadable()) {
             trimmed.add(head, run.lastShardSerial());
         }
+    }
+
+    /** Reports the channels that the batch has changed. Pages know when their messages expire. */
+    void report(RecentPages pages) {
+        if (!pages.isUsed()) {
+            return;
+        }
+        if (broken) {
+            pages.forgetAll();
+        }
+        for (TailSlice slice : slices) {
+            if (!slice.section().ephemeral()) {
+                pages.changed(slice.channel());
+            }
+        }
+        for (TailGap each : gaps) {
+            if (RemovalGrace.appliesTo(each.gap().getCause())) {
+                pages.changed(each.channel());
+            } else {
+                pages.forget(each.channel());
+            }
+        }
+        trimmed.forEach((channel, _) -> pages.changed(channel));
     }
 
     /** Whether a gap of the batch has a cause that gets no {@link RemovalGrace}. */

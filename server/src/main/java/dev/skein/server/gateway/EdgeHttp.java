@@ -445,7 +445,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                             body(request),
                             usage,
                             context.channel().remoteAddress()),
-                    answer -> Answers.send(context, request, answer.status(), answer.text()));
+                    answer -> Answers.send(context, request, answer.status(), answer.body()));
         }
     }
 

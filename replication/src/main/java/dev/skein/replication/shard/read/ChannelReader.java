@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.node.v1.FoldedView;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
@@ -34,9 +35,11 @@ import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -56,6 +59,7 @@ public final class ChannelReader {
     private final StoredEntries entries;
     private final TimeSource time;
     private final LoadGuard guard;
+    private final RecentPages recentPages = new RecentPages();
 
     /** By hash: the index has no text. */
     private final Cache<Long, String> reactionNames = CacheBuilder.newBuilder()
@@ -109,7 +113,36 @@ public final class ChannelReader {
     }
 
     public ReadFoldedResponse readFolded(ReadFoldedRequest request) {
-        return fromView(view -> new FoldedReader(view, entries, reactionNames, request, time.wallMillis()).read());
+        if (!RecentPages.isForNewestPage(request)) {
+            return readFolded(request, reader -> reader.readPage(null));
+        }
+        try (RecentPages.Read recent = recentPages.begin(request)) {
+            return readFolded(request, recent::page);
+        }
+    }
+
+    private ReadFoldedResponse readFolded(ReadFoldedRequest request, Function<FoldedReader, FoldedPage> page) {
+        return fromView(view -> {
+            FoldedReader reader = new FoldedReader(view, entries, reactionNames, request, time.wallMillis());
+            return reader.respond(page.apply(reader));
+        });
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#readFoldedFromMemory}. */
+    public Optional<ReadFoldedResponse> readFoldedFromMemory(ReadFoldedRequest request) {
+        boolean isForNobody = request.getPage().getUser().isEmpty()
+                && request.getViewersList().stream().allMatch(String::isEmpty);
+        return Optional.ofNullable(
+                        isForNobody && RecentPages.isForNewestPage(request) ? recentPages.current(request) : null)
+                .map(page -> ReadFoldedResponse.newBuilder()
+                        .setPage(page.shared())
+                        .addAllViews(Collections.nCopies(request.getViewersCount(), FoldedView.getDefaultInstance()))
+                        .build());
+    }
+
+    /** Apply must report every change to it. */
+    public RecentPages recentPages() {
+        return recentPages;
     }
 
     public List<UnreadCount> countUnread(ReadUnreadRequest request) {

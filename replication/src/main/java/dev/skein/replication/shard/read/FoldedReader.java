@@ -30,10 +30,13 @@ import dev.skein.wire.ChannelKey;
 import dev.skein.wire.JsonEscapes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -65,6 +68,10 @@ final class FoldedReader {
     /** What each reaction total of the page stands for, in the page's order. */
     private final Deque<ChangeRows.Reaction> reactions = new ArrayDeque<>();
 
+    private final Map<Long, FoldedPage.Folded> bySerial = new HashMap<>();
+    private Map<Long, FoldedPage.Folded> known = Map.of();
+    private boolean isLasting = true;
+
     private long bytesLeft;
     private int extraReads;
     private long readBytes;
@@ -72,6 +79,9 @@ final class FoldedReader {
     // The slice that was read last for an original, which often holds the next one too.
     private long sliceSerial;
     private @Nullable LongFunction<PlacedMessage> slice;
+
+    @SuppressWarnings("ArrayRecordComponent") // Nothing compares these records.
+    private record Row(byte[] bytes, Original original) {}
 
     FoldedReader(
             StoreReader view,
@@ -93,15 +103,28 @@ final class FoldedReader {
         progress.advanceTime(wallMillis);
     }
 
-    ReadFoldedResponse read() {
-        FoldedHistoryResponse page = readPage();
-        ReadFoldedResponse.Builder response =
-                ReadFoldedResponse.newBuilder().setPage(FoldedViews.apply(page, viewOf(request.getUser())));
-        viewers.forEach(viewer -> response.addViews(viewOf(viewer)));
+    long appliedIndex() {
+        return progress.index;
+    }
+
+    /** Adds what the viewers see of a page that is right for this view. */
+    ReadFoldedResponse respond(FoldedPage page) {
+        ReadFoldedResponse.Builder response = ReadFoldedResponse.newBuilder()
+                .setPage(FoldedViews.apply(page.shared(), viewOf(request.getUser(), page.reactions())));
+        viewers.forEach(viewer -> response.addViews(viewOf(viewer, page.reactions())));
         return response.build();
     }
 
-    private FoldedHistoryResponse readPage() {
+    /** @param earlier a page of the channel whose messages need not be read again, unless they have changed */
+    FoldedPage readPage(@Nullable FoldedPage earlier) {
+        if (earlier != null && earlier.shared().getPosition().getEpoch() == progress.epoch()) {
+            known = earlier.folded();
+        }
+        FoldedHistoryResponse shared = readMessages();
+        return new FoldedPage(shared, List.copyOf(reactions), bySerial, isLasting);
+    }
+
+    private FoldedHistoryResponse readMessages() {
         long last = request.getBefore() == 0 ? head.lastSerial : Math.min(head.lastSerial, request.getBefore() - 1);
         long next = serials.isEmpty() ? readLabelled(last) : readNamed();
         if (next == 0 && serials.isEmpty()) {
@@ -116,33 +139,49 @@ final class FoldedReader {
 
     /** Returns the highest serial that the page has no space for, or 0. */
     private long readLabelled(long last) {
-        List<Original> page = new ArrayList<>();
+        List<Row> page = new ArrayList<>();
         long next = 0;
         try (Cursor originals = rows.originals(1, last)) {
             while (next == 0 && originals.next()) {
-                Original original = Original.read(originals.value());
+                byte[] row = originals.value();
+                Original original = Original.read(row);
+                isLasting &= original.expiresMillis() == Long.MAX_VALUE;
                 if (page.size() >= request.getLimit() || extraReads >= EXTRA_READS_MAX) {
                     next = original.message().serial();
                 } else if (original.expiresMillis() <= progress.logTime) {
                     extraReads++;
                 } else {
-                    page.add(original);
+                    page.add(new Row(row, original));
                 }
             }
         }
         extraReads = 0;
-        for (Original original : page) {
-            long serial = original.message().serial();
+        for (Row row : page) {
+            long serial = row.original.message().serial();
             if (extraReads >= EXTRA_READS_MAX || readBytes >= READ_BYTES_MAX) {
                 return serial;
             }
-            List<Long> hashes = reactionsByName(original);
-            if (!take(fold(original, hashes))) {
+            FoldedPage.Folded message = foldUnlessKnown(serial, row);
+            if (!take(message.message())) {
                 return serial;
             }
-            Lists.reverse(hashes).forEach(hash -> reactions.addFirst(new ChangeRows.Reaction(serial, hash)));
+            if (row.original.expiresMillis() == Long.MAX_VALUE) {
+                bySerial.put(serial, message);
+            }
+            for (long hash : message.reactions().reversed()) {
+                reactions.addFirst(new ChangeRows.Reaction(serial, hash));
+            }
         }
         return next;
+    }
+
+    private FoldedPage.Folded foldUnlessKnown(long serial, Row row) {
+        FoldedPage.Folded earlier = known.get(serial);
+        if (earlier != null && Arrays.equals(earlier.row(), row.bytes)) {
+            return earlier;
+        }
+        List<Long> hashes = reactionsByName(row.original);
+        return new FoldedPage.Folded(row.bytes, fold(row.original, hashes), hashes);
     }
 
     /** The reactions and the expiry of the requested messages, whatever their size. Returns 0. */
@@ -157,6 +196,9 @@ final class FoldedReader {
     }
 
     private List<Long> reactionsByName(Original original) {
+        if (original.reactions().isEmpty()) {
+            return List.of();
+        }
         return original.reactions().keySet().stream()
                 .sorted(Comparator.comparing(hash -> name(original.message().serial(), hash)))
                 .toList();
@@ -165,6 +207,7 @@ final class FoldedReader {
     /** Like {@link #readLabelled}, for the messages from before changes were enabled. */
     private long readUnlabelled(long last) {
         int wanted = request.getLimit() - newestFirst.size();
+        isLasting &= last < head.firstReadable();
         if (last < head.firstReadable() || wanted == 0) {
             return last;
         }
@@ -193,16 +236,16 @@ final class FoldedReader {
         return (bytesLeft >= 0 || newestFirst.isEmpty()) && newestFirst.add(message);
     }
 
-    private FoldedView viewOf(String viewer) {
+    private FoldedView viewOf(String viewer, List<ChangeRows.Reaction> totals) {
         ByteString user = Label.user(channel, viewer);
-        Set<ChangeRows.Reaction> own = user.isEmpty() || reactions.isEmpty()
+        Set<ChangeRows.Reaction> own = user.isEmpty() || totals.isEmpty()
                 ? Set.of()
                 : rows.reactions(
-                        user, reactions.getFirst().target(), reactions.getLast().target());
+                        user, totals.getFirst().target(), totals.getLast().target());
         BitSet bits = new BitSet();
         if (!own.isEmpty()) {
             int index = 0;
-            for (ChangeRows.Reaction reaction : reactions) {
+            for (ChangeRows.Reaction reaction : totals) {
                 bits.set(index++, own.contains(reaction));
             }
         }

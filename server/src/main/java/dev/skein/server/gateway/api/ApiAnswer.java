@@ -1,10 +1,10 @@
 package dev.skein.server.gateway.api;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Refusal;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /** What an application's server is answered. */
@@ -16,12 +16,24 @@ sealed interface ApiAnswer {
     /** It can't be. */
     record Refused(Error error) implements ApiAnswer {}
 
-    /** As a member of a JSON object: a result under this name, or an {@code error}. */
-    default String field(String resultName) {
-        return switch (this) {
-            case Result(Message result) -> "\"" + resultName + "\":" + text(result);
-            case Refused(Error error) -> "\"error\":" + text(written(error));
+    /** It was done, and the result is JSON already. Only for methods that gRPC does not have. */
+    record Written(ByteString json) implements ApiAnswer {}
+
+    /**
+     * A JSON object with a result under this name, or an {@code error}.
+     *
+     * @param before members that come first, each with its comma
+     */
+    default ByteString object(String before, String resultName) {
+        ByteString value = switch (this) {
+            case Result(Message result) -> json(result);
+            case Written(ByteString json) -> json;
+            case Refused(Error error) -> json(written(error));
         };
+        String name = this instanceof Refused ? "error" : resultName;
+        return ByteString.copyFromUtf8("{" + before + "\"" + name + "\":")
+                .concat(value)
+                .concat(ByteString.copyFromUtf8("}"));
     }
 
     static CompletableFuture<ApiAnswer> refused(Error error) {
@@ -36,8 +48,8 @@ sealed interface ApiAnswer {
         return refused(Refusal.BAD_REQUEST.error(text));
     }
 
-    static String text(Message message) {
-        return new String(Codecs.JSON.write(message), StandardCharsets.UTF_8);
+    static ByteString json(Message message) {
+        return ByteString.copyFrom(Codecs.JSON.write(message));
     }
 
     /** As the API writes errors. */

@@ -99,7 +99,8 @@ record ApiBatch(List<Command> commands, boolean parallel) {
         List<Supplier<CompletableFuture<String>>> calls = new ArrayList<>();
         for (Command command : commands) {
             Supplier<CompletableFuture<ApiAnswer>> call = methods.prepare(command);
-            calls.add(() -> call.get().thenApply(answer -> "{" + answer.field(command.method()) + "}"));
+            calls.add(() -> call.get()
+                    .thenApply(answer -> answer.object("", command.method()).toStringUtf8()));
         }
 
         List<CompletableFuture<String>> replies = new ArrayList<>();

@@ -33,6 +33,7 @@ import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.channel.RoomMethods;
 import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.FoldedJson;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -122,7 +123,9 @@ final class ApiMethods {
         return readHistory(
                 request.getChannel(),
                 new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
-                () -> new FoldedHistories(parts, Requester.of(caller)).page(request, request.getUser()));
+                () -> new FoldedHistories(parts, Requester.of(caller))
+                        .page(request, request.getUser())
+                        .thenApply(page -> new ApiAnswer.Written(FoldedJson.write(request, page))));
     }
 
     CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {
@@ -163,7 +166,7 @@ final class ApiMethods {
         return readHistory(
                 request.getChannel(),
                 new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
-                () -> rooms(caller).reactions(request));
+                () -> rooms(caller).reactions(request).thenApply(ApiAnswer.Result::new));
     }
 
     CompletableFuture<ApiAnswer> rooms(Caller caller, ApiRoomsRequest request) {
@@ -178,20 +181,22 @@ final class ApiMethods {
         return new RoomMethods(parts, Requester.of(caller));
     }
 
-    private <T extends Message> CompletableFuture<ApiAnswer> readHistory(
-            String channel, @Nullable Error denied, Supplier<CompletableFuture<T>> read) {
+    private CompletableFuture<ApiAnswer> readHistory(
+            String channel, @Nullable Error denied, Supplier<CompletableFuture<ApiAnswer>> read) {
         var off = ChannelRules.of(parts.shards(), channel).historyOff();
-        return denied == null && off != null ? ApiAnswer.refused(off) : read(denied, read);
+        return denied == null && off != null ? ApiAnswer.refused(off) : answer(denied, read);
     }
 
     private static <T extends Message> CompletableFuture<ApiAnswer> read(
             @Nullable Error denied, Supplier<CompletableFuture<T>> read) {
+        return answer(denied, () -> read.get().thenApply(ApiAnswer.Result::new));
+    }
+
+    private static CompletableFuture<ApiAnswer> answer(
+            @Nullable Error denied, Supplier<CompletableFuture<ApiAnswer>> read) {
         return denied != null
                 ? ApiAnswer.refused(denied)
-                : read.get()
-                        .handle((result, failure) -> failure == null
-                                ? new ApiAnswer.Result(result)
-                                : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofRead(failure))));
+                : read.get().exceptionally(failure -> new ApiAnswer.Refused(Refusal.of(PeerErrors.ofRead(failure))));
     }
 
     CompletableFuture<ApiAnswer> historyRemove(Caller caller, ApiHistoryRemoveRequest request) {

@@ -83,7 +83,7 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
         }
         refusal(head, bytes).ifPresent(answer -> {
             refused = true;
-            Answers.refuseEarly(context, head, answer.status(), answer.text());
+            Answers.refuseEarly(context, head, answer.status(), answer.body().toStringUtf8());
         });
     }
 

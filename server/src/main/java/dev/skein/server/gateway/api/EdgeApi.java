@@ -232,7 +232,7 @@ public final class EdgeApi {
         for (ApiCommands.Command command : commands) {
             String id = command.id() == 0 ? "" : "\"id\":" + command.id() + ",";
             done = done.thenComposeAsync(previous -> call(caller, command), loop::execute)
-                    .thenAccept(answer -> lines.add("{" + id + answer.field("result") + "}"));
+                    .thenAccept(answer -> lines.add(answer.object(id, "result").toStringUtf8()));
         }
         return done.thenApply(all -> new ApiResponse(HttpResponseStatus.OK, lines.toString()));
     }
@@ -263,8 +263,8 @@ public final class EdgeApi {
         return byStatus && answer instanceof ApiAnswer.Refused refused
                 ? new ApiResponse(
                         HttpStatuses.of(Refusal.reasonOf(refused.error())),
-                        ApiAnswer.text(ApiAnswer.written(refused.error())))
-                : new ApiResponse(HttpResponseStatus.OK, "{" + answer.field("result") + "}");
+                        ApiAnswer.json(ApiAnswer.written(refused.error())))
+                : new ApiResponse(HttpResponseStatus.OK, answer.object("", "result"));
     }
 
     // ---- methods

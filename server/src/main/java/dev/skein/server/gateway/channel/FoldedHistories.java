@@ -2,8 +2,8 @@ package dev.skein.server.gateway.channel;
 
 import com.google.common.collect.Lists;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
-import dev.skein.proto.edge.v1.ApiFoldedHistoryResult;
 import dev.skein.proto.edge.v1.ApiUnread;
 import dev.skein.proto.edge.v1.ApiUnreadResult;
 import dev.skein.proto.edge.v1.Error;
@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Folded history and unread counts for clients and the server API, after the permissions were checked. Thread-safe. */
 public record FoldedHistories(EdgeParts parts, Requester requester) {
-    public CompletableFuture<ApiFoldedHistoryResult> page(ApiFoldedHistoryRequest request, String user) {
+    /** {@link dev.skein.server.gateway.protocol.FoldedJson} writes the result. */
+    public CompletableFuture<FoldedHistoryResponse> page(ApiFoldedHistoryRequest request, String user) {
 
         FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder()
                 .setChannel(PrivateChannels.normalize(request.getChannel()))
@@ -29,10 +30,7 @@ public record FoldedHistories(EdgeParts parts, Requester requester) {
                 .setOutline(request.getOutline())
                 .setUser(user)
                 .build();
-        return parts.folded()
-                .onBehalfOf(requester)
-                .page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
-                .thenApply(request.getOutline() ? ApiChanges::outline : ApiChanges::page);
+        return parts.folded().onBehalfOf(requester).page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX);
     }
 
     /** Counts the channels that remain of a read, and reports the refused ones. */

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.http;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -38,7 +39,14 @@ public final class Answers {
 
     public static void send(
             ChannelHandlerContext context, HttpRequest request, HttpResponseStatus status, String text) {
-        send(context, request, response(request, status, text.startsWith("{") ? JSON : TEXT, text));
+        send(context, request, status, ByteString.copyFromUtf8(text));
+    }
+
+    /** The same for text in UTF-8. */
+    public static void send(
+            ChannelHandlerContext context, HttpRequest request, HttpResponseStatus status, ByteString text) {
+        String type = !text.isEmpty() && text.byteAt(0) == '{' ? JSON : TEXT;
+        send(context, request, response(request, status, type, Unpooled.wrappedBuffer(text.toByteArray())));
     }
 
     public static void sendBytes(ChannelHandlerContext context, HttpRequest request, String type, ByteBuffer bytes) {

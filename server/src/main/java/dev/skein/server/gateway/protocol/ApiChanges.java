@@ -84,20 +84,13 @@ public final class ApiChanges {
                 : HookResult.getDefaultInstance();
     }
 
-    public static ApiFoldedHistoryResult page(FoldedHistoryResponse page) {
-        long epoch = page.getPosition().getEpoch();
-        return withoutMessages(page)
-                .addAllPublications(Lists.transform(page.getMessagesList(), message -> folded(message, epoch)))
-                .build();
-    }
-
-    public static ApiFoldedHistoryResult outline(FoldedHistoryResponse page) {
+    static ApiFoldedHistoryResult outline(FoldedHistoryResponse page) {
         return withoutMessages(page)
                 .addAllOutlines(Lists.transform(page.getMessagesList(), ApiChanges::outline))
                 .build();
     }
 
-    private static ApiFoldedHistoryResult.Builder withoutMessages(FoldedHistoryResponse page) {
+    static ApiFoldedHistoryResult.Builder withoutMessages(FoldedHistoryResponse page) {
         return ApiFoldedHistoryResult.newBuilder()
                 .setOffset(page.getPosition().getSerial())
                 .setEpoch(Publications.epoch(page.getPosition().getEpoch()))

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.edge.v1.ApiChannel;
 import dev.skein.proto.edge.v1.ApiChannelsResult;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
@@ -19,8 +20,8 @@ import dev.skein.proto.edge.v1.PresenceResult;
 import dev.skein.proto.edge.v1.PresenceStatsResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -78,7 +79,7 @@ public final class JsonFields {
     static byte[] bytes(Message message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
-            write(out, message);
+            writeMessage(out, message);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -178,7 +179,15 @@ public final class JsonFields {
         return ByteString.copyFrom(text, from, to - from);
     }
 
-    /** Writes a message as an object. */
+    private static void writeMessage(JsonGenerator out, Message message) throws IOException {
+        if (message instanceof ApiPublication publication) {
+            new PublicationJson(out).write(publication);
+        } else {
+            write(out, message);
+        }
+    }
+
+    /** Writes a message as an object, by its schema. */
     static void write(JsonGenerator out, MessageOrBuilder message) throws IOException {
         out.writeStartObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
@@ -224,19 +233,34 @@ public final class JsonFields {
             case BOOLEAN -> out.writeBoolean((Boolean) value);
             case INT -> out.writeNumber(isUnsigned(field) ? Integer.toUnsignedLong((Integer) value) : (Integer) value);
             case LONG -> out.writeNumber((Long) value);
-            case BYTE_STRING ->
-                out.writeRawValue(((ByteString) value).isEmpty() ? "null" : onOneLine((ByteString) value));
-            case MESSAGE -> write(out, (Message) value);
+            case BYTE_STRING -> writeRaw(out, (ByteString) value);
+            case MESSAGE -> writeMessage(out, (Message) value);
             default -> throw new IOException(field.getFullName() + ": not written to JSON");
         }
     }
 
-    /** A line break in JSON can only stand between tokens, so that nothing is lost. */
-    private static String onOneLine(ByteString value) {
-        String text = value.toString(StandardCharsets.UTF_8);
-        return text.indexOf('\n') < 0 && text.indexOf('\r') < 0
-                ? text
-                : text.replace("\n", "").replace("\r", "");
+    /** Copies a JSON value as bytes, on one line. A line break can only stand between tokens, so nothing is lost. */
+    static void writeRaw(JsonGenerator out, ByteString value) throws IOException {
+        byte[] json = value.toByteArray();
+        if (out.streamWriteOutputTarget() instanceof OutputStream stream && isOneLineOfText(json)) {
+            out.writeRawValue("");
+            out.flush();
+            stream.write(json);
+        } else {
+            out.writeRawValue(
+                    value.isEmpty()
+                            ? "null"
+                            : value.toStringUtf8().replace("\n", "").replace("\r", ""));
+        }
+    }
+
+    private static boolean isOneLineOfText(byte[] json) {
+        for (byte each : json) {
+            if (each == '\n' || each == '\r') {
+                return false;
+            }
+        }
+        return json.length > 0 && UnsafeByteOperations.unsafeWrap(json).isValidUtf8();
     }
 
     private static boolean isBytes(FieldDescriptor field) {

@@ -72,9 +72,13 @@ enum ReservedMethod {
     }
 
     static Reply reply(int commandId, Message result) {
+        return reply(commandId, ByteString.copyFrom(Codecs.JSON.write(result)));
+    }
+
+    static Reply reply(int commandId, ByteString json) {
         return Reply.newBuilder()
                 .setId(commandId)
-                .setRpc(RPCResult.newBuilder().setData(ByteString.copyFrom(Codecs.JSON.write(result))))
+                .setRpc(RPCResult.newBuilder().setData(json))
                 .build();
     }
 }

@@ -184,7 +184,9 @@ public final class FoldedReads {
         return read(
                 shard,
                 request.getPage().getLocal(),
-                replica -> readers.read(peers.requester(), () -> replica.readFolded(request)),
+                replica -> replica.readFoldedFromMemory(request)
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> readers.read(peers.requester(), () -> replica.readFolded(request))),
                 peer -> peer.download(NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError));
     }
 
