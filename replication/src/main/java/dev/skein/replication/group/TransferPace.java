@@ -11,13 +11,19 @@ public final class TransferPace {
     static final long NANOS = TimeUnit.MILLISECONDS.toNanos(190);
 
     private long freeNanos;
+    private boolean hurried;
 
     public TransferPace(long nowNanos) {
         freeNanos = nowNanos;
     }
 
+    /** While on, nothing waits: clients suffer for as long as this node leads. */
+    public void hurry(boolean on) {
+        hurried = on;
+    }
+
     boolean isFree(long nowNanos) {
-        return nowNanos - freeNanos >= 0;
+        return hurried || nowNanos - freeNanos >= 0;
     }
 
     void began(long nowNanos) {

@@ -378,6 +378,9 @@ final class ShardHost {
                         fitness.stranded(),
                         disk.report().condition()),
                 environment.clock().wallMillis());
+        environment
+                .transfers()
+                .hurry(fitness.isSelfSlow() || !fitness.stranded().isEmpty());
         tickAll(due);
         for (HostedShard hosted : due) {
             if (ticks % REMEMBER_TICKS == 0 || hosted.activity().isResting()) {

@@ -70,6 +70,16 @@ class TransferDutyTest {
     }
 
     @Test
+    void aSlowNodeGivesAwayAllItsShardsAtOnce() {
+        pace.began(time.nanoTime());
+        pace.hurry(true);
+
+        duty.tick(log, PREFERRED, log.term);
+
+        assertEquals(1, log.attempts);
+    }
+
+    @Test
     void anUrgentTransferDoesNotWait() {
         log.term++;
         log.changing = true;

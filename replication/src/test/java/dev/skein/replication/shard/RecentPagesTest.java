@@ -9,12 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteOutput;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +100,53 @@ class RecentPagesTest {
 
         assertEquals(Optional.empty(), fromMemory("", PAGE));
         assertNotSame(brief, open("").getMessages(PAGE - 1));
+    }
+
+    @Test
+    void aKeptMessageHoldsNoBytesOfItsEntry() throws IOException {
+        ByteString large = message("ann", "x".repeat(60_000)).build().toByteString();
+        room.shard.publish(TestShard.bodies(large).setProducer(TestShard.ALICE).setFirstSequence(1));
+        room.send(change("ann", "edit", 11, "ok"));
+
+        ByteString producer = open("").getMessages(PAGE - 1).getMessage().getProducer();
+
+        // A ByteString lends its own array to this stream.
+        List<Integer> arrays = new ArrayList<>();
+        UnsafeByteOperations.unsafeWriteTo(producer, new ArraySizes(arrays));
+        assertEquals(List.of(TestShard.ALICE.size()), arrays);
+    }
+
+    private static final class ArraySizes extends ByteOutput {
+        private final List<Integer> sizes;
+
+        ArraySizes(List<Integer> sizes) {
+            this.sizes = sizes;
+        }
+
+        @Override
+        public void writeLazy(byte[] array, int offset, int length) {
+            sizes.add(array.length);
+        }
+
+        @Override
+        public void writeLazy(ByteBuffer bytes) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void write(byte value) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void write(byte[] array, int offset, int length) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) {
+            throw new AssertionError();
+        }
     }
 
     private FoldedHistoryResponse open(String user) {

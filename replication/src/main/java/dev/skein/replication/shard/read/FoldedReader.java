@@ -3,6 +3,7 @@ package dev.skein.replication.shard.read;
 import com.google.common.cache.Cache;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.FoldedMessage;
@@ -64,6 +65,7 @@ final class FoldedReader {
     private final List<FoldedMessage> newestFirst = new ArrayList<>();
     private final List<String> viewers;
     private final List<Long> serials;
+    private final boolean isKept;
 
     /** What each reaction total of the page stands for, in the page's order. */
     private final Deque<ChangeRows.Reaction> reactions = new ArrayDeque<>();
@@ -100,6 +102,7 @@ final class FoldedReader {
         this.rows = new ChangeRows(view, head);
         this.viewers = wanted.getViewersList();
         this.serials = wanted.getSerialsList();
+        this.isKept = RecentPages.isForNewestPage(wanted);
         progress.advanceTime(wallMillis);
     }
 
@@ -181,7 +184,17 @@ final class FoldedReader {
             return earlier;
         }
         List<Long> hashes = reactionsByName(row.original);
-        return new FoldedPage.Folded(row.bytes, fold(row.original, hashes), hashes);
+        FoldedMessage message = fold(row.original, hashes);
+        return new FoldedPage.Folded(row.bytes, isKept ? copy(message) : message, hashes);
+    }
+
+    /** Parts of a message share their arrays with a whole entry of the log, or with a payload that an edit replaced. */
+    private static FoldedMessage copy(FoldedMessage message) {
+        try {
+            return FoldedMessage.parseFrom(message.toByteArray());
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     /** The reactions and the expiry of the requested messages, whatever their size. Returns 0. */
@@ -215,11 +228,12 @@ final class FoldedReader {
                 new ChannelQuery(request.getChannel(), last, true, wanted, bytesLeft, OptionalLong.empty());
         ChannelPage page = new PageReader(view, entries, query, progress.logTime).read();
         for (TailMessage message : page.messages()) {
-            if (!take(FoldedMessage.newBuilder()
+            FoldedMessage plain = FoldedMessage.newBuilder()
                     .setMessage(request.getOutline() ? withOnly(message.serial()) : message.stored())
                     .setVersion(message.serial())
                     .setExpiresInMs(expiresIn(message.expiresMillis()))
-                    .build())) {
+                    .build();
+            if (!take(isKept ? copy(plain) : plain)) {
                 return message.serial();
             }
         }

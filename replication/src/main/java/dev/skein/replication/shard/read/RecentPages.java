@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.RemovalCause;
 import com.google.common.cache.RemovalNotification;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.wire.ChannelKey;
 import java.util.Map;
@@ -29,6 +30,9 @@ public final class RecentPages {
 
     /** The objects of a message. Its bytes count twice, because a gateway keeps its JSON for as long as it lives. */
     private static final int MESSAGE_OVERHEAD_BYTES = 700;
+
+    /** The objects of an append, a reaction or a header. */
+    private static final int PART_OVERHEAD_BYTES = 150;
 
     private static final Cache<Slot, Kept> PAGES = CacheBuilder.newBuilder()
             .maximumWeight(BYTES_MAX)
@@ -120,9 +124,15 @@ public final class RecentPages {
     }
 
     private static int weight(FoldedPage page) {
-        return 2 * page.shared().getSerializedSize()
-                + MESSAGE_OVERHEAD_BYTES * page.shared().getMessagesCount()
-                + MESSAGE_OVERHEAD_BYTES / 4 * page.reactions().size();
+        int bytes = 2 * page.shared().getSerializedSize();
+        for (FoldedMessage each : page.shared().getMessagesList()) {
+            int parts = each.getAppendsCount()
+                    + each.getReactionsCount()
+                    + each.getKeptHeadersCount()
+                    + each.getMessage().getBody().getHeadersCount();
+            bytes += MESSAGE_OVERHEAD_BYTES + PART_OVERHEAD_BYTES * parts;
+        }
+        return bytes;
     }
 
     private static void removed(RemovalNotification<Slot, Kept> removal) {

@@ -33,7 +33,6 @@ import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.channel.RoomMethods;
 import dev.skein.server.gateway.protocol.Codec;
-import dev.skein.server.gateway.protocol.FoldedJson;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -125,7 +124,7 @@ final class ApiMethods {
                 new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
                 () -> new FoldedHistories(parts, Requester.of(caller))
                         .page(request, request.getUser())
-                        .thenApply(page -> new ApiAnswer.Written(FoldedJson.write(request, page))));
+                        .thenApply(page -> new ApiAnswer.Written(page.write())));
     }
 
     CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {

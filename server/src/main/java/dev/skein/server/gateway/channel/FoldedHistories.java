@@ -2,7 +2,6 @@ package dev.skein.server.gateway.channel;
 
 import com.google.common.collect.Lists;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
-import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiUnread;
 import dev.skein.proto.edge.v1.ApiUnreadResult;
@@ -11,6 +10,7 @@ import dev.skein.server.access.PartialRead;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.FoldedJson;
 import dev.skein.server.peer.Requester;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Folded history and unread counts for clients and the server API, after the permissions were checked. Thread-safe. */
 public record FoldedHistories(EdgeParts parts, Requester requester) {
-    /** {@link dev.skein.server.gateway.protocol.FoldedJson} writes the result. */
-    public CompletableFuture<FoldedHistoryResponse> page(ApiFoldedHistoryRequest request, String user) {
+    public CompletableFuture<FoldedJson> page(ApiFoldedHistoryRequest request, String user) {
 
         FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder()
                 .setChannel(PrivateChannels.normalize(request.getChannel()))
@@ -30,7 +29,13 @@ public record FoldedHistories(EdgeParts parts, Requester requester) {
                 .setOutline(request.getOutline())
                 .setUser(user)
                 .build();
-        return parts.folded().onBehalfOf(requester).page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX);
+        return parts.folded()
+                .onBehalfOf(requester)
+                .page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
+                .thenApply(read -> new FoldedJson(
+                        read,
+                        request.getOutline(),
+                        request.getBefore() == 0 && parts.folded().hasReplicaOf(page.getChannel())));
     }
 
     /** Counts the channels that remain of a read, and reports the refused ones. */

@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.edge.v1.ApiChannel;
 import dev.skein.proto.edge.v1.ApiChannelsResult;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
@@ -20,7 +19,6 @@ import dev.skein.proto.edge.v1.PresenceResult;
 import dev.skein.proto.edge.v1.PresenceStatsResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
@@ -233,34 +231,10 @@ public final class JsonFields {
             case BOOLEAN -> out.writeBoolean((Boolean) value);
             case INT -> out.writeNumber(isUnsigned(field) ? Integer.toUnsignedLong((Integer) value) : (Integer) value);
             case LONG -> out.writeNumber((Long) value);
-            case BYTE_STRING -> writeRaw(out, (ByteString) value);
+            case BYTE_STRING -> RawJson.write(out, (ByteString) value);
             case MESSAGE -> writeMessage(out, (Message) value);
             default -> throw new IOException(field.getFullName() + ": not written to JSON");
         }
-    }
-
-    /** Copies a JSON value as bytes, on one line. A line break can only stand between tokens, so nothing is lost. */
-    static void writeRaw(JsonGenerator out, ByteString value) throws IOException {
-        byte[] json = value.toByteArray();
-        if (out.streamWriteOutputTarget() instanceof OutputStream stream && isOneLineOfText(json)) {
-            out.writeRawValue("");
-            out.flush();
-            stream.write(json);
-        } else {
-            out.writeRawValue(
-                    value.isEmpty()
-                            ? "null"
-                            : value.toStringUtf8().replace("\n", "").replace("\r", ""));
-        }
-    }
-
-    private static boolean isOneLineOfText(byte[] json) {
-        for (byte each : json) {
-            if (each == '\n' || each == '\r') {
-                return false;
-            }
-        }
-        return json.length > 0 && UnsafeByteOperations.unsafeWrap(json).isValidUtf8();
     }
 
     private static boolean isBytes(FieldDescriptor field) {

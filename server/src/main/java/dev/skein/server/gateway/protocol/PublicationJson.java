@@ -9,7 +9,7 @@ import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Writes the message that a page has fifty of, without reflection. The result is what {@link JsonFields} would derive
+ * Writes the message that a page has fifty of, without reflection. The result is what {@code JsonFields} would derive
  * from the schema, and {@code PublicationJsonTest} fails if a field is missing here.
  */
 record PublicationJson(JsonGenerator out) {
@@ -17,7 +17,7 @@ record PublicationJson(JsonGenerator out) {
     void write(ApiPublication publication) throws IOException {
         out.writeStartObject();
         out.writeName("data");
-        JsonFields.writeRaw(out, publication.getData());
+        RawJson.write(out, publication.getData());
         text("b64data", publication.getB64Data());
         if (publication.hasInfo()) {
             info(publication.getInfo());
@@ -88,7 +88,7 @@ record PublicationJson(JsonGenerator out) {
     private void raw(String name, ByteString json) throws IOException {
         if (!json.isEmpty()) {
             out.writeName(name);
-            JsonFields.writeRaw(out, json);
+            RawJson.write(out, json);
         }
     }
 

@@ -24,7 +24,6 @@ import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import dev.skein.server.gateway.protocol.FoldedJson;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import java.util.List;
@@ -125,7 +124,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, Sessi
                 new PartialRead<>(List.of(request.getChannel())),
                 true,
                 () -> new FoldedHistories(parts, session.credential().requester()).page(request, user),
-                page -> session.client().reply(ReservedMethod.reply(commandId, FoldedJson.write(request, page))));
+                page -> session.client().reply(ReservedMethod.reply(commandId, page.write())));
     }
 
     private void unread(int commandId, ApiUnreadRequest request) {

@@ -119,6 +119,14 @@ public final class FoldedReads {
         });
     }
 
+    /** Whether this node reads a channel from a replica of its own. */
+    public boolean hasReplicaOf(String channel) {
+        return peers.locations()
+                .replicas()
+                .local(shards.locate(channel).shard())
+                .isPresent();
+    }
+
     /**
      * The outlines of some messages, for the node itself.
      *

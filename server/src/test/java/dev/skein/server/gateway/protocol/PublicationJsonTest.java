@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
-import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiPublication;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -51,7 +50,7 @@ class PublicationJsonTest {
             page.getMessagesList().forEach(each -> expected.addPublications(ApiChanges.folded(each, 7)));
 
             for (int time = 0; time < 2; time++) {
-                ByteString json = FoldedJson.write(ApiFoldedHistoryRequest.getDefaultInstance(), page);
+                ByteString json = new FoldedJson(page, false, true).write();
                 assertSameJson(bySchema(expected.build()), json.toStringUtf8());
             }
         }

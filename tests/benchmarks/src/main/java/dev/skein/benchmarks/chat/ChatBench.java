@@ -21,7 +21,7 @@ public final class ChatBench {
     public static final String ABOUT = "what a chat does, through each interface; runs alone, with --peers postgresql";
     public static final String PEER = "postgresql";
 
-    /** Every cache holds the first. No cache of Skein or PostgreSQL holds the second, but the page cache may. */
+    /** Every cache holds the first. With heaps of up to 1 GiB, only the page cache holds the second. */
     public static final List<Integer> ROOMS = List.of(1_024, 16_384);
 
     private final Plan plan;
@@ -72,7 +72,7 @@ public final class ChatBench {
         }
         List<String> order =
                 Arrays.stream(Operation.values()).map(each -> each.words).toList();
-        rows.sort(Comparator.comparing(ChatRow::rooms).thenComparing(row -> order.indexOf(row.operation())));
+        rows.sort(Comparator.comparingInt(ChatRow::rooms).thenComparingInt(row -> order.indexOf(row.operation())));
         return rows;
     }
 

@@ -6,7 +6,9 @@ import dev.skein.benchmarks.measure.Usage;
 import dev.skein.benchmarks.measure.UsageMeter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -18,7 +20,9 @@ import java.util.stream.IntStream;
 final class ClosedLoop {
     private final ChatRooms rooms;
     private final ChatSystem system;
-    private final long[] turns = new long[ChatRooms.WORKERS];
+
+    /** The number of each worker's next turn, by interface and operation. */
+    private final Map<String, long[]> nextTurns = new HashMap<>();
 
     ClosedLoop(ChatRooms rooms, ChatSystem system) {
         this.rooms = rooms;
@@ -28,13 +32,15 @@ final class ClosedLoop {
     /** @throws IOException if any request fails */
     ChatRow run(Caller caller, Operation operation, Duration length) throws IOException, InterruptedException {
         Caller.Call call = Objects.requireNonNull(caller.calls().get(operation));
+        long[] turns = nextTurns.computeIfAbsent(caller.name() + operation, _ -> new long[ChatRooms.WORKERS]);
         LatencyRecorder latencies = new LatencyRecorder();
         latencies.openForAnswers();
         UsageMeter meter = UsageMeter.start(system.pids());
         long end = System.nanoTime() + length.toNanos();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Long>> workers = IntStream.range(0, ChatRooms.WORKERS)
-                    .mapToObj(worker -> threads.submit(() -> repeat(call, worker, end, latencies)))
+                    .mapToObj(worker -> threads.submit(
+                            () -> repeat(call, new Turn(rooms, operation, worker, turns[worker]), end, latencies)))
                     .toList();
             for (int worker = 0; worker < turns.length; worker++) {
                 turns[worker] = workers.get(worker).get();
@@ -54,10 +60,10 @@ final class ClosedLoop {
     }
 
     /** Returns the number of the worker's next turn. */
-    private long repeat(Caller.Call call, int worker, long endNanos, LatencyRecorder latencies) throws Exception {
-        long number = turns[worker];
+    private long repeat(Caller.Call call, Turn first, long endNanos, LatencyRecorder latencies) throws Exception {
+        long number = first.number();
         for (long start = System.nanoTime(); start - endNanos < 0; start = System.nanoTime()) {
-            call.run(new Turn(rooms, worker, number++));
+            call.run(new Turn(rooms, first.operation(), first.worker(), number++));
             latencies.record(start, System.nanoTime());
         }
         return number;

@@ -42,8 +42,7 @@ final class GrpcUsers implements AutoCloseable {
                         Operation.SCROLL_BACK, turn -> page(turn, SkeinChat.ROOM_CHANGES + ChatRooms.PAGE + 1),
                         Operation.SEND, turn -> publish(turn, OutgoingMessage.of(turn.payload())),
                         Operation.REACT, turn -> publish(turn, OutgoingMessage.ofChange(reaction(turn))),
-                        Operation.MARK_READ,
-                                turn -> publish(turn, OutgoingMessage.ofChange(Change.read(target(turn))))));
+                        Operation.MARK_READ, this::sendAndMark));
     }
 
     private static Change reaction(Turn turn) {
@@ -62,8 +61,16 @@ final class GrpcUsers implements AutoCloseable {
         Checks.check(messages == ChatRooms.PAGE, "page", messages, ChatRooms.PAGE + " messages");
     }
 
-    private void publish(Turn turn, OutgoingMessage message) throws Exception {
-        client(turn).publish(SkeinChat.channel(turn.busyRoom()), message).get();
+    private void sendAndMark(Turn turn) throws Exception {
+        long serial = publish(turn, OutgoingMessage.of(turn.payload()));
+        publish(turn, OutgoingMessage.ofChange(Change.read(serial)));
+    }
+
+    private long publish(Turn turn, OutgoingMessage message) throws Exception {
+        return client(turn)
+                .publish(SkeinChat.channel(turn.busyRoom()), message)
+                .get()
+                .serial();
     }
 
     private SkeinClient client(Turn turn) {

@@ -10,7 +10,8 @@ enum Operation {
     SEND("send"),
     SEND_AND_OPEN("send, then open"),
     REACT("react"),
-    MARK_READ("mark as read"),
+    /** Skein stores only a marker that passes a message. */
+    MARK_READ("send, then mark as read"),
     WEBHOOK("send to a webhook");
 
     final String words;

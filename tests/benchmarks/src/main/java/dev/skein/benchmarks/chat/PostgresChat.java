@@ -121,7 +121,7 @@ final class PostgresChat implements ChatSystem {
                                         turn.message(),
                                         user(turn)),
                         Operation.MARK_READ,
-                                turn -> update(turn, MARK_READ, turn.message(), user(turn), turn.busyRoom()))));
+                                turn -> update(turn, MARK_READ, send(turn), user(turn), turn.busyRoom()))));
     }
 
     private static String user(Turn turn) {
@@ -132,8 +132,8 @@ final class PostgresChat implements ChatSystem {
         ChatRooms.checkPage(query(turn, PAGE, room, before));
     }
 
-    private void send(Turn turn) throws SQLException {
-        query(turn, SEND, turn.busyRoom(), turn.id(), user(turn), turn.payload());
+    private long send(Turn turn) throws SQLException {
+        return Long.parseLong(query(turn, SEND, turn.busyRoom(), turn.id(), user(turn), turn.payload()));
     }
 
     /** The driver keeps each connection's statements prepared on the server. */

@@ -72,7 +72,7 @@ final class PostgresServers implements AutoCloseable {
                 listen_addresses = '127.0.0.1'
                 unix_socket_directories = ''
                 max_connections = %d
-                shared_buffers = 128MB
+                shared_buffers = 256MB
                 synchronous_standby_names = 'ANY 1 (*)'
                 ssl = %s
                 ssl_cert_file = '%s'

@@ -13,6 +13,7 @@ import org.asynchttpclient.AsyncHttpClient;
 import org.asynchttpclient.ws.WebSocket;
 import org.asynchttpclient.ws.WebSocketListener;
 import org.asynchttpclient.ws.WebSocketUpgradeHandler;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Signed-in users, one for each worker, who send the commands of client-js over a WebSocket. */
 final class SocketUsers {
@@ -38,25 +39,41 @@ final class SocketUsers {
                 Map.of(
                         Operation.CONNECT, turn -> new Session(turn.worker()).socket.sendCloseFrame(),
                         Operation.LIST, turn -> call(turn, "rooms", "\"namespace\":\"" + SkeinChat.NAMESPACE + "\""),
+                        Operation.OPEN, turn -> page(turn, ""),
                         Operation.OPEN_LOCALLY, turn -> page(turn, local),
                         Operation.SCROLL_BACK, turn -> page(turn, local + SECOND_PAGE),
-                        Operation.SEND, turn -> publish(turn, ",\"data\":" + turn.payload()),
-                        Operation.REACT,
-                                turn -> change(turn, turn.withdraws() ? "unreact" : "react", ",\"reaction\":\"+1\""),
-                        Operation.MARK_READ, turn -> change(turn, "read", "")));
+                        Operation.SEND, this::send,
+                        Operation.REACT, this::react,
+                        Operation.MARK_READ, this::sendAndMark));
     }
 
     private void page(Turn turn, String fields) throws Exception {
         ChatRooms.checkPage(call(turn, "folded_history", channel(turn.quietRoom()) + fields));
     }
 
-    private void change(Turn turn, String kind, String fields) throws Exception {
+    private String send(Turn turn) throws Exception {
+        return publish(turn, ",\"data\":" + turn.payload());
+    }
+
+    private void sendAndMark(Turn turn) throws Exception {
+        change(
+                turn,
+                "read",
+                JsonMapper.shared().readTree(send(turn)).at("/rpc/data/offset").asLong(),
+                "");
+    }
+
+    private void react(Turn turn) throws Exception {
         int target = SkeinChat.ROOM_CHANGES + turn.message();
+        change(turn, turn.withdraws() ? "unreact" : "react", target, ",\"reaction\":\"+1\"");
+    }
+
+    private void change(Turn turn, String kind, long target, String fields) throws Exception {
         publish(turn, ",\"change\":{\"kind\":\"" + kind + "\",\"target\":" + target + fields + "}");
     }
 
-    private void publish(Turn turn, String fields) throws Exception {
-        call(turn, "publish", channel(turn.busyRoom()) + fields);
+    private String publish(Turn turn, String fields) throws Exception {
+        return call(turn, "publish", channel(turn.busyRoom()) + fields);
     }
 
     private static String channel(int room) {

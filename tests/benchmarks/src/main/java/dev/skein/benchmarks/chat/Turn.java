@@ -3,9 +3,9 @@ package dev.skein.benchmarks.chat;
 /**
  * One request of a worker. A worker goes through its rooms in order, so a room is not used again before all others.
  *
- * @param number counts the worker's requests over all operations
+ * @param number counts the worker's requests of this operation and interface
  */
-record Turn(ChatRooms rooms, int worker, long number) {
+record Turn(ChatRooms rooms, Operation operation, int worker, long number) {
 
     /** A room that is only read. */
     int quietRoom() {
@@ -28,7 +28,7 @@ record Turn(ChatRooms rooms, int worker, long number) {
     }
 
     String id() {
-        return worker + "-" + number;
+        return operation.ordinal() + "-" + worker + "-" + number;
     }
 
     String payload() {

@@ -26,7 +26,7 @@ public final class Settling {
     private static final int CHANNELS_ASKED_AT_ONCE = 200;
 
     /** Time for leaders to return to a repaired node, also by way of another one. */
-    private static final Duration TRANSFERS_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TRANSFERS_TIMEOUT = Duration.ofSeconds(30);
 
     /** Longer than a new leader waits before it transfers to a preferred voter. */
     private static final Duration STABLE_LEADERS = Duration.ofSeconds(4);
