@@ -28,7 +28,7 @@ record Turn(ChatRooms rooms, Operation operation, int worker, long number) {
     }
 
     String id() {
-        return operation.ordinal() + "-" + worker + "-" + number;
+        return operation + "-" + worker + "-" + number;
     }
 
     String payload() {

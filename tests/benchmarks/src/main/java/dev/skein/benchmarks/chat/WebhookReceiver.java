@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class WebhookReceiver implements AutoCloseable {
     static final String NAMESPACE = "hooked";
 
-    private static final Pattern TURN = Pattern.compile("turn-([0-9]+-[0-9]+-[0-9]+)");
+    private static final Pattern TURN = Pattern.compile("turn-(WEBHOOK-[0-9]+-[0-9]+)");
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final Map<String, CompletableFuture<Void>> expected = new ConcurrentHashMap<>();
