@@ -49,7 +49,7 @@ final class GrpcUsers implements AutoCloseable {
         return turn.withdraws() ? Change.unreact(target(turn), "+1") : Change.react(target(turn), "+1");
     }
 
-    private static long target(Turn turn) {
+    private static int target(Turn turn) {
         return SkeinChat.ROOM_CHANGES + turn.message();
     }
 

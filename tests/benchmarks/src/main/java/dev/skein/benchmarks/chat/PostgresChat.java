@@ -22,15 +22,6 @@ final class PostgresChat implements ChatSystem {
 
     private static final int ROWS_PER_COMMIT = 10_000;
 
-    private static final String SCHEMA = """
-            CREATE TABLE rooms (room int PRIMARY KEY, last bigint NOT NULL, active timestamptz DEFAULT now());
-            CREATE TABLE participants (name text, room int, read bigint DEFAULT 0, PRIMARY KEY (name, room));
-            CREATE TABLE messages (room int, serial bigint, id text NOT NULL, author text, data json,
-                time timestamptz DEFAULT now(), reactions int DEFAULT 0, PRIMARY KEY (room, serial), UNIQUE (room, id));
-            CREATE TABLE reactions (room int, serial bigint, name text, PRIMARY KEY (room, serial, name));
-            INSERT INTO rooms SELECT room, %1$d FROM generate_series(0, %2$d - 1) room;
-            INSERT INTO participants SELECT 'user' || room %% %3$d, room FROM rooms""";
-
     private static final String INSERT =
             "INSERT INTO messages (room, serial, id, author, data) VALUES (?, ?, ?, ?, ?::json)";
 
@@ -78,11 +69,22 @@ final class PostgresChat implements ChatSystem {
         }
     }
 
+    private static String schema(ChatRooms rooms) {
+        return """
+                CREATE TABLE rooms (room int PRIMARY KEY, last bigint NOT NULL, active timestamptz DEFAULT now());
+                CREATE TABLE participants (name text, room int, read bigint DEFAULT 0, PRIMARY KEY (name, room));
+                CREATE TABLE messages (room int, serial bigint, id text NOT NULL, author text, data json,
+                    time timestamptz DEFAULT now(), reactions int DEFAULT 0, PRIMARY KEY (room, serial), UNIQUE (room, id));
+                CREATE TABLE reactions (room int, serial bigint, name text, PRIMARY KEY (room, serial, name));
+                INSERT INTO rooms SELECT room, %1$d FROM generate_series(0, %2$d - 1) room;
+                INSERT INTO participants SELECT 'user' || room %% %3$d, room FROM rooms""".formatted(ChatRooms.MESSAGES, rooms.all(), ChatRooms.WORKERS);
+    }
+
     private void fill(ChatRooms rooms) throws SQLException {
         try (Connection connection = DriverManager.getConnection(servers.url() + "&reWriteBatchedInserts=true");
                 Statement statement = connection.createStatement();
                 PreparedStatement insert = connection.prepareStatement(INSERT)) {
-            statement.execute(SCHEMA.formatted(ChatRooms.MESSAGES, rooms.all(), ChatRooms.WORKERS));
+            statement.execute(schema(rooms));
             for (long index = 0; index < rooms.messages(); index++) {
                 int room = (int) (index % rooms.all());
                 set(insert, room, 1 + index / rooms.all(), "m" + index, rooms.author(index), rooms.payload(index));

@@ -53,7 +53,7 @@ final class SkeinChat implements ChatSystem {
             WebhookReceiver receiver = new WebhookReceiver(backend);
             closers.register(receiver::close);
             AsyncHttpClient http = newHttpClient();
-            closers.register(http::close);
+            closers.register(http);
             GrpcUsers grpc = new GrpcUsers(cluster, tokens);
             closers.register(grpc::close);
             callers.add(new HttpBackend(http, cluster, receiver).caller());
