@@ -44,6 +44,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -323,7 +324,8 @@ class StoredDataIT {
     }
 
     private static List<String> onlyIn(List<String> these, List<String> others) {
-        return these.stream().filter(line -> !others.contains(line)).toList();
+        Set<String> known = Set.copyOf(others);
+        return these.stream().filter(line -> !known.contains(line)).toList();
     }
 
     private static void checkProducerRetry(String step, FixtureNode node, Published published) {
