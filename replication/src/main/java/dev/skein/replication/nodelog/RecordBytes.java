@@ -3,7 +3,7 @@ package dev.skein.replication.nodelog;
 import java.io.IOException;
 
 /**
- * Parts of one record's payload, as the disk has them at the moment. Nothing is verified, and the record may be moved or
+ * Parts of one record's payload, as the disk has had them since it was opened. Nothing is verified, and the record may be moved or
  * erased meanwhile, so the reader needs checksums of its own.
  */
 public interface RecordBytes {

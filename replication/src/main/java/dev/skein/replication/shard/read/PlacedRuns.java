@@ -21,7 +21,7 @@ final class PlacedRuns {
     /** Two tags, a length, the producer and the longest sequence. */
     private static final int PRODUCER_FIELDS_BYTES = 3 + Keys.PRODUCER_BYTES + 10;
 
-    /** A slice takes four system calls. Each touches a page, and takes about as long as copying one. */
+    /** A slice takes up to four system calls. Each touches a page, and takes about as long as copying one. */
     private static final int SLICE_OVERHEAD_BYTES = 4 * 4_096;
 
     private PlacedRuns() {}
@@ -65,6 +65,8 @@ final class PlacedRuns {
 
     private static void read(RecordBytes entry, Run run, Slice slice, List<PlacedMessage> messages) throws IOException {
         Slice.Place place = Objects.requireNonNull(slice.place());
+        // First, because the read of these checksums also brings those of the producer.
+        CodedInputStream bodies = input(entry, place.offset(), place.firstBytes() + place.moreBytes());
         ByteString producer = ByteString.EMPTY;
         long firstSequence = 0;
         if (place.producerOffset() != 0) {
@@ -74,7 +76,6 @@ final class PlacedRuns {
             fields.readTag();
             firstSequence = fields.readUInt64();
         }
-        CodedInputStream bodies = input(entry, place.offset(), place.firstBytes() + place.moreBytes());
         for (int i = 0; i < slice.count(); i++) {
             int length = i == 0 ? place.firstBytes() : nextLength(bodies);
             messages.add(new PlacedMessage(
