@@ -44,6 +44,11 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
         return row == null ? null : Original.read(row);
     }
 
+    /** The newest readable message, which may have expired. Null if only a cursor can find it. */
+    public @Nullable Original newestOriginal() {
+        return original(new MessageLists(head).newestSerial(state));
+    }
+
     /** The {@link Original}s in a range, newest first. */
     public Cursor originals(long first, long last) {
         long from = Math.max(first, head.firstReadable());

@@ -101,18 +101,48 @@ record MessageLists(ChannelHead head) {
      * @return the highest serial that the lists do not cover; 0 if the visit has ended before
      */
     long visit(StoreReader view, long first, Predicate<Listed> visitor) {
-        long uncovered = head.lastSerial;
-        try (Cursor rows = view.descending(key(first), key(-1))) {
+        Visit visit = new Visit(first, visitor);
+        // Most visits end in the newest row, and a lookup costs a fraction of a cursor.
+        byte[] newest = view.get(key(NEWEST));
+        if (newest != null && !visit.passes(newest)) {
+            return 0;
+        }
+        try (Cursor rows = view.descending(key(first), key(NEWEST))) {
             while (rows.next()) {
-                for (Listed each : Lists.reverse(read(rows.value()))) {
-                    if (each.serial < first || !visitor.test(each)) {
-                        return 0;
-                    }
-                    uncovered = each.serial - 1;
+                if (!visit.passes(rows.value())) {
+                    return 0;
                 }
             }
         }
-        return uncovered;
+        return visit.uncovered;
+    }
+
+    /** The serial of the newest listed message; 0 if the newest row does not tell. */
+    long newestSerial(StoreReader view) {
+        byte[] newest = view.get(key(NEWEST));
+        return newest == null ? 0 : lastSerial(read(newest));
+    }
+
+    private final class Visit {
+        private final long first;
+        private final Predicate<Listed> visitor;
+        long uncovered = head.lastSerial;
+
+        Visit(long first, Predicate<Listed> visitor) {
+            this.first = first;
+            this.visitor = visitor;
+        }
+
+        /** Returns whether the visit goes on after a row. */
+        boolean passes(byte[] row) {
+            for (Listed each : Lists.reverse(read(row))) {
+                if (each.serial < first || !visitor.test(each)) {
+                    return false;
+                }
+                uncovered = each.serial - 1;
+            }
+            return uncovered >= first;
+        }
     }
 
     private byte[] key(long serial) {

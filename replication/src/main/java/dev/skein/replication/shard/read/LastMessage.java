@@ -29,6 +29,11 @@ record LastMessage(ChangeRows rows, StoredEntries entries, long nowMillis) {
 
     /** @param firstSerial the first that the list's user may read */
     void addTo(ListedRoom.Builder listed, long firstSerial) {
+        Original newest = rows.newestOriginal();
+        if (newest != null && newest.message().serial() >= firstSerial && newest.expiresMillis() > nowMillis) {
+            fold(newest, listed);
+            return;
+        }
         try (Cursor newestFirst = rows.originals(firstSerial, rows.head().lastSerial)) {
             for (int passed = 0; passed < EXPIRED_MAX && newestFirst.next(); passed++) {
                 Original original = Original.read(newestFirst.value());
