@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the fields whose bytes are JSON already. */
@@ -27,11 +28,11 @@ final class RawJson {
     }
 
     private static boolean isOneLineOfText(byte[] json) {
-        for (byte each : json) {
-            if (each == '\n' || each == '\r') {
-                return false;
-            }
-        }
-        return json.length > 0 && UnsafeByteOperations.unsafeWrap(json).isValidUtf8();
+        // A string is searched with vector instructions.
+        String bytes = new String(json, StandardCharsets.ISO_8859_1);
+        return json.length > 0
+                && bytes.indexOf('\n') < 0
+                && bytes.indexOf('\r') < 0
+                && UnsafeByteOperations.unsafeWrap(json).isValidUtf8();
     }
 }
