@@ -178,7 +178,7 @@ class ArchiveIT {
                 .replaceAll(" +", " ");
         for (String flag : List.of(
                 "MaxHeapSize = " + 400 * MEBIBYTE,
-                "InitialHeapSize = " + 100 * MEBIBYTE,
+                "InitialHeapSize = " + 192 * MEBIBYTE,
                 "MaxDirectMemorySize = " + 300 * MEBIBYTE,
                 "ActiveProcessorCount = 3")) {
             assertTrue(flags.contains(" " + flag + " "), flag);

@@ -6,6 +6,7 @@ import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.ConfigPrinter;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.runtime.startup.CompilerThreads;
 import dev.skein.server.runtime.startup.DnsCache;
 import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.LayoutWarnings;
@@ -98,6 +99,7 @@ public final class SkeinServerMain implements Callable<Integer> {
                 out().println(config + ": good; cluster " + read.cluster().name() + identity);
                 return ExitCode.OK.number();
             }
+            CompilerThreads.yieldToOthers();
             return new ForegroundNode(err(), server -> out().println(readyLine(server)), () -> {})
                     .run(read)
                     .number();

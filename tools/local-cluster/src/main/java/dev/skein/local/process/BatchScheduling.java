@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Runs nodes with Linux's {@code SCHED_BATCH} policy, as {@code skein server} does. A woken thread then does not
+ * Runs nodes with Linux's {@code SCHED_BATCH} policy. A woken thread then does not
  * preempt the one that woke it, which saves context switches when cores are scarce.
  */
 public final class BatchScheduling {
