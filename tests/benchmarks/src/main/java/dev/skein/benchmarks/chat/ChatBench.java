@@ -1,5 +1,7 @@
 package dev.skein.benchmarks.chat;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import dev.skein.benchmarks.system.SkeinJvm;
 import dev.skein.core.Checks;
 import dev.skein.core.FileTree;
@@ -10,12 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/** Measures each operation at each size, on fresh servers of one system after the other. */
+/** Measures each operation at each size, on fresh servers of both systems. */
 public final class ChatBench {
     public static final String NAME = "chat";
     public static final String ABOUT = "what a chat does, through each interface; runs alone, with --peers postgresql";
@@ -47,10 +48,14 @@ public final class ChatBench {
             Path data,
             boolean keepData) {}
 
-    private record Step(Caller caller, Operation operation) {}
+    private record Step(ClosedLoop loop, Caller caller, Operation operation) {
+        ChatRow run(Duration length) throws IOException, InterruptedException {
+            return loop.run(caller, operation, length);
+        }
 
-    private interface Starter {
-        ChatSystem start(Path directory) throws IOException;
+        String name() {
+            return (caller.name() + ":" + operation).toLowerCase(Locale.ROOT);
+        }
     }
 
     public ChatBench(Plan plan, Progress progress) {
@@ -62,63 +67,72 @@ public final class ChatBench {
         Path postgres = plan.withPostgres ? PostgresServers.programs() : null;
         List<ChatRow> rows = new ArrayList<>();
         for (int count : plan.rooms) {
-            ChatRooms rooms = new ChatRooms(plan.chat, count);
-            rows.addAll(run("skein", rooms, plan.warmup, at -> new SkeinChat(rooms, plan.jvm, plan.tls, at)));
-            if (postgres != null) {
-                // PostgreSQL has only its buffers to warm.
-                Duration warmup = plan.warmup.dividedBy(10);
-                rows.addAll(run(PEER, rooms, warmup, at -> new PostgresChat(rooms, postgres, plan.tls, at)));
+            Path directory = plan.data.resolve("chat-" + count).toAbsolutePath();
+            try {
+                rows.addAll(run(new ChatRooms(plan.chat, count), postgres, directory));
+            } finally {
+                if (!plan.keepData) {
+                    FileTree.delete(directory);
+                }
             }
         }
-        List<String> order =
-                Arrays.stream(Operation.values()).map(each -> each.words).toList();
-        rows.sort(Comparator.comparingInt(ChatRow::rooms).thenComparingInt(row -> order.indexOf(row.operation())));
         return rows;
     }
 
-    private List<ChatRow> run(String name, ChatRooms rooms, Duration warmup, Starter starter)
+    private List<ChatRow> run(ChatRooms rooms, @Nullable Path postgres, Path directory)
             throws IOException, InterruptedException {
-        progress.say(name + ": storing " + rooms.messages() + " messages in " + rooms.all() + " rooms");
-        Path directory = Files.createDirectories(plan.data.resolve(name + "-" + rooms.quiet()));
-        try (ChatSystem system = starter.start(directory.toAbsolutePath())) {
-            List<Step> steps = steps(system);
-            Checks.check(!steps.isEmpty() || name.equals(PEER), "parts", plan.parts, "such as http or grpc:open");
-            ClosedLoop loop = new ClosedLoop(rooms, system);
-            progress.say("  warming up");
-            // Twice, because the later operations undo some of what was compiled for the earlier ones.
-            for (int i = 0; i < 2 * steps.size(); i++) {
-                Step step = steps.get(i % steps.size());
-                loop.run(step.caller, step.operation, warmup.dividedBy(2L * steps.size()));
+        progress.say("storing " + rooms.messages() + " messages in " + rooms.all() + " rooms");
+        Path ours = Files.createDirectories(directory.resolve("skein"));
+        try (ChatSystem skein = new SkeinChat(rooms, plan.jvm, plan.tls, ours);
+                ChatSystem peer = postgres == null
+                        ? null
+                        : new PostgresChat(
+                                rooms, postgres, plan.tls, Files.createDirectories(directory.resolve(PEER)))) {
+            List<Step> steps = new ArrayList<>(steps(rooms, skein));
+            Checks.check(!steps.isEmpty(), "parts", plan.parts, "such as http or grpc:open");
+            warmUp(steps, plan.warmup);
+            if (peer != null) {
+                List<Step> theirs = steps(rooms, peer);
+                // PostgreSQL has only its buffers to warm.
+                warmUp(theirs, plan.warmup.dividedBy(20));
+                steps.addAll(theirs);
             }
-            return measure(loop, steps);
-        } finally {
-            if (!plan.keepData) {
-                FileTree.delete(directory);
+            List<ChatRow> rows = new ArrayList<>();
+            for (Operation operation : Operation.values()) {
+                rows.addAll(measure(steps.stream()
+                        .filter(step -> step.operation == operation)
+                        .toList()));
             }
+            return rows;
         }
     }
 
-    private List<ChatRow> measure(ClosedLoop loop, List<Step> steps) throws IOException, InterruptedException {
-        List<ChatRow> rows = new ArrayList<>();
-        for (Step step : steps) {
-            progress.say("  " + step.caller.name() + ": " + step.operation.words);
-            List<ChatRow> runs = new ArrayList<>();
-            for (int run = 0; run < plan.repeat; run++) {
-                runs.add(loop.run(step.caller, step.operation, plan.length));
-            }
-            rows.add(ChatRow.median(runs));
+    /** Twice, because the later operations undo some of what was compiled for the earlier ones. */
+    private void warmUp(List<Step> steps, Duration length) throws IOException, InterruptedException {
+        for (int i = 0; i < 2 * steps.size(); i++) {
+            Step step = steps.get(i % steps.size());
+            progress.say("  warming up " + step.name());
+            step.run(length.dividedBy(2L * steps.size()));
         }
-        return rows;
     }
 
-    private List<Step> steps(ChatSystem system) {
+    /** The steps take turns, because the speed of a shared machine changes from minute to minute. */
+    private List<ChatRow> measure(List<Step> steps) throws IOException, InterruptedException {
+        ListMultimap<String, ChatRow> runs = LinkedListMultimap.create();
+        for (int run = 0; run < plan.repeat; run++) {
+            for (Step step : steps) {
+                progress.say("  measuring " + step.name());
+                runs.put(step.name(), step.run(plan.length));
+            }
+        }
+        return steps.stream().map(step -> ChatRow.median(runs.get(step.name()))).toList();
+    }
+
+    private List<Step> steps(ChatRooms rooms, ChatSystem system) {
+        ClosedLoop loop = new ClosedLoop(rooms, system);
         return system.callers().stream()
-                .flatMap(caller -> caller.calls().keySet().stream().sorted().map(each -> new Step(caller, each)))
-                .filter(step -> plan.parts.isEmpty() || plan.parts.stream().anyMatch(name(step)::contains))
+                .flatMap(caller -> caller.calls().keySet().stream().sorted().map(each -> new Step(loop, caller, each)))
+                .filter(step -> plan.parts.isEmpty() || plan.parts.stream().anyMatch(step.name()::contains))
                 .toList();
-    }
-
-    private static String name(Step step) {
-        return (step.caller.name() + ":" + step.operation).toLowerCase(Locale.ROOT);
     }
 }
