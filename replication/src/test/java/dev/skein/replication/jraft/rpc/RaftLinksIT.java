@@ -490,6 +490,21 @@ class RaftLinksIT {
     }
 
     @Test
+    void aNodeTellsItsPeersUntilItHasStarted() throws Exception {
+        try (LinkedNodes nodes = LinkedNodes.three().wire()) {
+            LinkedNodes.Member one = nodes.member(0);
+            LinkedNodes.Member other = nodes.member(1);
+            other.links.starting(true);
+            one.links.connect(other.id);
+            eventually("starting", () -> one.links.isStarting(other.id));
+
+            other.links.starting(false);
+
+            eventually("started", () -> one.links.isUp(other.id) && !one.links.isStarting(other.id));
+        }
+    }
+
+    @Test
     void whoIsReachedReachesBackBeforeItHasAnythingToSend() throws Exception {
         try (LinkedNodes nodes = LinkedNodes.three().wire()) {
             LinkedNodes.Member one = nodes.member(0);
