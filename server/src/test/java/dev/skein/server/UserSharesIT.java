@@ -50,6 +50,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -269,7 +270,11 @@ class UserSharesIT {
                 "Admin/CreateNamespace", "spec {name: 'closed' shards: 32 survival_goal: SURVIVAL_GOAL_ZONE}"));
         AccessProbe last;
         do {
-            last = open("Patterns/SubscribePattern", "pattern: 'closed:*'");
+            // Those that are open load the node, so waiting for each would take minutes on a busy machine.
+            last = Stream.generate(() -> open("Patterns/SubscribePattern", "pattern: 'closed:*'"))
+                    .limit(30)
+                    .toList()
+                    .getLast();
             last.await("<message>|<end>");
         } while (!last.has("at most"));
 
