@@ -26,9 +26,9 @@ public final class RecentPages {
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     /** A larger page is not kept. */
-    private static final int PAGE_BYTES_MAX = 512 << 10;
+    private static final int PAGE_BYTES_MAX = 256 << 10;
 
-    /** The objects of a message. Its bytes count twice, because a gateway keeps its JSON for as long as it lives. */
+    /** The objects of a message. */
     private static final int MESSAGE_OVERHEAD_BYTES = 700;
 
     /** The objects of an append, a reaction or a header. */
@@ -124,7 +124,7 @@ public final class RecentPages {
     }
 
     private static int weight(FoldedPage page) {
-        int bytes = 2 * page.shared().getSerializedSize();
+        int bytes = page.shared().getSerializedSize();
         for (FoldedMessage each : page.shared().getMessagesList()) {
             int parts = each.getAppendsCount()
                     + each.getReactionsCount()

@@ -1,6 +1,6 @@
 package dev.skein.server.gateway.protocol;
 
-import com.google.common.collect.MapMaker;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
@@ -17,8 +17,8 @@ import java.util.Map;
  * @param isRecent whether it is a newest page from a replica of this node, which probably keeps it
  */
 public record FoldedJson(FoldedHistoryResponse page, boolean isOutline, boolean isRecent) {
-    /** A replica keeps no page that is much larger. */
-    private static final int RECENT_BYTES_MAX = 256 << 10;
+    /** An array, a weak reference and the links of the cache. */
+    private static final int ENTRY_BYTES = 100;
 
     private static final ByteString START = ByteString.copyFromUtf8("{\"publications\":[");
     private static final ByteString END = ByteString.copyFromUtf8("],");
@@ -26,19 +26,22 @@ public record FoldedJson(FoldedHistoryResponse page, boolean isOutline, boolean 
 
     /**
      * The JSON of the messages of newest pages, by identity. A replica returns the same immutable object for as long
-     * as a message has not changed, so an entry is never wrong, and goes when the replica's cache lets go of its key.
+     * as a message has not changed, so an entry is never wrong. The entries take at most a 32nd of the heap.
      */
-    private static final Map<FoldedMessage, byte[]> WRITTEN =
-            new MapMaker().weakKeys().makeMap();
+    private static final Map<FoldedMessage, byte[]> WRITTEN = CacheBuilder.newBuilder()
+            .weakKeys()
+            .maximumWeight(Runtime.getRuntime().maxMemory() / 32)
+            .weigher((FoldedMessage _, byte[] json) -> ENTRY_BYTES + json.length)
+            .<FoldedMessage, byte[]>build()
+            .asMap();
 
     public ByteString write() {
         if (isOutline || page.getMessagesCount() == 0) {
             return UnsafeByteOperations.unsafeWrap(JsonFields.bytes(ApiChanges.outline(page)));
         }
-        boolean isKept = isRecent && page.getSerializedSize() <= RECENT_BYTES_MAX;
         List<byte[]> messages = new ArrayList<>(page.getMessagesCount());
         for (FoldedMessage message : page.getMessagesList()) {
-            messages.add(isKept && isShared(message) ? WRITTEN.computeIfAbsent(message, this::json) : json(message));
+            messages.add(isRecent && isShared(message) ? cachedJson(message) : json(message));
         }
         // A page with messages has a position, so this object has members.
         byte[] rest = JsonFields.bytes(ApiChanges.withoutMessages(page).build());
@@ -52,6 +55,16 @@ public record FoldedJson(FoldedHistoryResponse page, boolean isOutline, boolean 
         return message.getExpiresInMs() == 0
                 && (message.getReactionsCount() == 0
                         || message.getReactionsList().stream().noneMatch(ReactionTotal::getOwn));
+    }
+
+    /** This cache's {@code computeIfAbsent} would take a lock even for a hit. */
+    private byte[] cachedJson(FoldedMessage message) {
+        byte[] json = WRITTEN.get(message);
+        if (json == null) {
+            json = json(message);
+            WRITTEN.put(message, json);
+        }
+        return json;
     }
 
     private byte[] json(FoldedMessage message) {
