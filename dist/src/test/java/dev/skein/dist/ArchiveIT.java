@@ -84,6 +84,7 @@ class ArchiveIT {
     @Test
     void theHeapFollowsTheMemory() throws IOException {
         assertEquals(400 * MEBIBYTE, serverHeap("-XX:MaxRAM=1000m"));
+        assertEquals(64 * MEBIBYTE, serverHeap("-XX:MaxRAM=128m"));
         assertEquals(8192 * MEBIBYTE, serverHeap("-XX:MaxRAM=64g"));
         assertEquals(256 * MEBIBYTE, serverHeap("-Xmx256m -XX:+UseG1GC"));
     }
@@ -178,7 +179,7 @@ class ArchiveIT {
                 .replaceAll(" +", " ");
         for (String flag : List.of(
                 "MaxHeapSize = " + 400 * MEBIBYTE,
-                "InitialHeapSize = " + 192 * MEBIBYTE,
+                "InitialHeapSize = " + 100 * MEBIBYTE,
                 "MaxDirectMemorySize = " + 300 * MEBIBYTE,
                 "ActiveProcessorCount = 3")) {
             assertTrue(flags.contains(" " + flag + " "), flag);

@@ -34,6 +34,7 @@ public final class CompilerThreads {
     private static final Map<String, Long> SYSTEM_CALLS = Map.of("amd64", 314L, "aarch64", 274L);
 
     private static final Duration SLICE = Duration.ofMillis(100);
+    private static final String SCHED_OTHER = "0";
     private static final int SCHED_BATCH = 3;
 
     // struct sched_attr
@@ -44,6 +45,8 @@ public final class CompilerThreads {
 
     /** Of the fields that follow the name in a thread's file {@code stat}. */
     private static final int NICE_FIELD = 16;
+
+    private static final int POLICY_FIELD = 38;
 
     private CompilerThreads() {}
 
@@ -63,9 +66,9 @@ public final class CompilerThreads {
     private static void lengthenIfCompiler(long call, Path thread) {
         try (Arena arena = Arena.ofConfined()) {
             String stat = Files.readString(thread.resolve("stat"));
-            if (stat.contains(" CompilerThre)")) {
-                List<String> fields =
-                        List.of(stat.substring(stat.indexOf(") ") + 2).split(" "));
+            List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));
+            // Under another policy, which the operator has chosen, the other threads may not preempt at all.
+            if (stat.contains(" CompilerThre)") && fields.get(POLICY_FIELD).equals(SCHED_OTHER)) {
                 MemorySegment attributes = arena.allocate(ATTRIBUTES_BYTES, Long.BYTES);
                 attributes.set(JAVA_INT, 0, ATTRIBUTES_BYTES);
                 attributes.set(JAVA_INT, POLICY_AT, SCHED_BATCH);
