@@ -66,7 +66,8 @@ public final class CompilerThreads {
     private static void lengthenIfCompiler(long call, Path thread) {
         try (Arena arena = Arena.ofConfined()) {
             String stat = Files.readString(thread.resolve("stat"));
-            List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));
+            List<String> fields =
+                    List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));
             // Under another policy, which the operator has chosen, the other threads may not preempt at all.
             if (stat.contains(" CompilerThre)") && fields.get(POLICY_FIELD).equals(SCHED_OTHER)) {
                 MemorySegment attributes = arena.allocate(ATTRIBUTES_BYTES, Long.BYTES);
