@@ -3,8 +3,8 @@ package dev.skein.replication.nodelog;
 import java.io.IOException;
 
 /**
- * Parts of one record's payload, as the disk has had them since it was opened. Nothing is verified, and the record may be moved or
- * erased meanwhile, so the reader needs checksums of its own.
+ * Parts of one record's payload, as the disk had them at some moment since it was opened. Nothing is verified, and the
+ * record may be moved or erased meanwhile, so the reader needs checksums of its own.
  */
 public interface RecordBytes {
 
