@@ -12,6 +12,7 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ShardReplica;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.store.RocksStore;
 import dev.skein.replication.store.ShardStore;
@@ -49,6 +50,7 @@ class RotIT {
     private static final int MESSAGES = 40;
     private static final int CHANNELS = 60;
     private static final String NODE = "ap-a";
+    private static final List<String> OTHERS = List.of("us-a", "eu-a");
 
     @TempDir
     Path directory;
@@ -99,16 +101,15 @@ class RotIT {
             // Either node may be the leader by the time that the follower returns.
             flip(segmentWith(cluster, "us-a", "message 7 "), "message 7 ", 200);
             flip(segmentWith(cluster, "eu-a", "message 9 "), "message 9 ", 200);
-            List<String> voters = List.of("us-a", "eu-a");
 
             cluster.start(NODE);
 
             eventually("caught up", () -> cluster.holds(NODE, SHARD, MESSAGES));
             eventually(
                     "the repair is counted",
-                    () -> voters.stream()
+                    () -> OTHERS.stream()
                             .anyMatch(node -> cluster.node(node).scrubbed().repaired() == 1));
-            for (String node : voters) {
+            for (String node : OTHERS) {
                 assertEquals(
                         Optional.empty(),
                         cluster.node(node).replica(SHARD).orElseThrow().report().fenced());
@@ -303,13 +304,15 @@ class RotIT {
     @Tag("slow")
     void aRottenSnapshotOfTheLeaderIsNotTakenIn() throws Exception {
         try (TestCluster cluster = filled(cluster())) {
-            String leader = leaveBehind(cluster);
-            flipAt(files(groupAt(cluster, leader).resolve("snapshot"), "state").get(0), 100);
+            leaveBehind(cluster);
+            for (String node : OTHERS) {
+                flipAt(snapshotsAt(cluster, node).getFirst(), 100);
+            }
 
             cluster.start(NODE);
             Path copies = group(cluster).resolve("incoming");
             eventually("a copy is made", () -> Files.exists(copies));
-            publishAndSnapshot(cluster, leader, MESSAGES + 3);
+            publishAndSnapshot(cluster, MESSAGES + 3);
 
             eventually("all there", () -> cluster.holds(NODE, SHARD, MESSAGES + 3));
             assertTrue(cluster.fatal().isEmpty(), cluster.fatal()::toString);
@@ -330,26 +333,38 @@ class RotIT {
         }
     }
 
-    /** Stops the node, which will need the leader's snapshot for two more messages: a log is kept from the snapshot before the last one on. Answers who leads. */
-    private static String leaveBehind(TestCluster cluster) {
+    /**
+     * Stops the node, which will need a snapshot for two more messages: a log is kept from the snapshot before the last
+     * one on. Both other nodes take snapshots, because either may lead by the time that it returns.
+     */
+    private static void leaveBehind(TestCluster cluster) {
         cluster.stop(NODE);
-        String leader = cluster.leaderNode(SHARD);
-        publishAndSnapshot(cluster, leader, MESSAGES + 1);
-        publishAndSnapshot(cluster, leader, MESSAGES + 2);
-        return leader;
+        publishAndSnapshot(cluster, MESSAGES + 1);
+        publishAndSnapshot(cluster, MESSAGES + 2);
     }
 
-    /** A publish is acknowledged before JRaft counts it as applied, and until then there is nothing new to take a snapshot of. */
-    private static void publishAndSnapshot(TestCluster cluster, String leader, int number) {
-        Path snapshots = groupAt(cluster, leader).resolve("snapshot");
-        List<Path> before = files(snapshots, "state");
+    /** A message can be read before JRaft counts it as applied, and until then a snapshot leaves it out. */
+    private static void publishAndSnapshot(TestCluster cluster, int number) {
         cluster.publish(SHARD, section("chat:room", PRODUCER, number, text(number)));
-        eventually("a snapshot", () -> {
-            cluster.node(leader).replica(SHARD).orElseThrow().snapshot().join();
-            // Until the one before is deleted there are two.
-            List<Path> present = files(snapshots, "state");
-            return present.size() == 1 && !present.equals(before);
-        });
+        for (String node : OTHERS) {
+            eventually("applied at " + node, () -> cluster.holds(node, SHARD, number));
+            ShardReplica replica = cluster.node(node).replica(SHARD).orElseThrow();
+            long index = replica.report().lastIndex();
+            eventually("a snapshot at " + node, () -> {
+                replica.snapshot().join();
+                // Until the one before is deleted there are two.
+                List<Path> present = snapshotsAt(cluster, node);
+                return present.size() == 1 && indexOf(present.getFirst()) >= index;
+            });
+        }
+    }
+
+    private static long indexOf(Path snapshot) {
+        return Long.parseLong(snapshot.getParent().getFileName().toString().substring("snapshot_".length()));
+    }
+
+    private static List<Path> snapshotsAt(TestCluster cluster, String node) {
+        return files(groupAt(cluster, node).resolve("snapshot"), "state");
     }
 
     @Test
