@@ -71,6 +71,11 @@ public interface Replication extends AutoCloseable {
     /** While on, leadership does not return to this node. It can still be elected, and take over in a drain. */
     default void starting(boolean on) {}
 
+    /** Whether this node found replicas' storage from an earlier run. */
+    default boolean hasRestarted() {
+        return false;
+    }
+
     /** Hands all leaderships away and takes none while on; see {@link #leaderships()}. */
     void drain(boolean on);
 

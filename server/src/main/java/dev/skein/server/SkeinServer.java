@@ -1,5 +1,7 @@
 package dev.skein.server;
 
+import dev.skein.server.runtime.startup.WarmUp;
+import java.util.concurrent.Executor;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.SoftwareVersion;
@@ -123,15 +125,19 @@ public final class SkeinServer implements AutoCloseable {
 
     /** The same on other clocks than the machine's. */
     public static SkeinServer start(SkeinConfig config, TimeSource time) {
-        return new SkeinServer(config, time, UnaryOperator.identity());
+        return new SkeinServer(config, time, UnaryOperator.identity(), Runnable::run);
     }
 
-    /** For development: the client, metrics and gateway ports listen on other addresses than the configured ones. */
+    /**
+     * Starts the only node of a new process.
+     *
+     * @param listen maps the configured address of the client, metrics and gateway ports to the one that is bound
+     */
     static SkeinServer startOn(SkeinConfig config, UnaryOperator<String> listen) {
-        return new SkeinServer(config, TimeSource.system(), listen);
+        return new SkeinServer(config, TimeSource.system(), listen, WarmUp::thenRun);
     }
 
-    private SkeinServer(SkeinConfig file, TimeSource machine, UnaryOperator<String> listen) {
+    private SkeinServer(SkeinConfig file, TimeSource machine, UnaryOperator<String> listen, Executor whenWarm) {
         // Every part gets the checked clock. Only the ClockWatch sees the machine's.
         ClusterClock time = file.node().isGateway() ? ClusterClock.ofGateway(machine) : new ClusterClock(machine);
         this.self = file.node().self();
@@ -286,7 +292,11 @@ public final class SkeinServer implements AutoCloseable {
             }
             house.every(ISOLATION_CHECK_MILLIS, () -> draining.cutOff(role.isCutOff()));
             draining.opened(replication.quarantined().isPresent());
-            replication.starting(false);
+            if (replication.hasRestarted()) {
+                whenWarm.execute(() -> replication.starting(false));
+            } else {
+                replication.starting(false);
+            }
             phases.end("ports");
             log.info("started in {}", phases.summary());
             started = true;

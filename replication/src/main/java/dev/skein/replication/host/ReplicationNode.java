@@ -401,6 +401,11 @@ public final class ReplicationNode implements Replication {
     }
 
     @Override
+    public boolean hasRestarted() {
+        return !fresh;
+    }
+
+    @Override
     public void drain(boolean on) {
         draining = on;
     }

@@ -34,6 +34,7 @@
  *   <li>{@code skein-admin-NODE, skein-tls-*, skein-jwks} (2, 2, one per URL): dumps, reloading keys. Blocks on disk,
  *       network.
  *   <li>{@code skein-call} (virtual, one per call): admin calls, pulls of the audit log. Blocks on other nodes.
+ *   <li>{@code skein-warm-up} (virtual, after a restart): watches the JIT compilers. Blocks on time.
  *   <li>{@code skein-connect-NODE} (up to 8): DNS, outgoing handshakes. Blocks on network.
  *   <li>{@code skein-audit-NODE, skein-export-NODE} (1, 2): the audit files; reading for backups. Blocks on disk.
  *   <li>{@code skein-metrics, skein-metrics-collect} (1 each): the metrics port. Blocks on collecting.
