@@ -2,7 +2,7 @@ import type { Change } from './changes.js';
 import { check, ErrorCode, SkeinError } from './errors.js';
 import { type Identity, UserBinding } from './identity.js';
 import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
-import { copyData, copyOptions, type MessageOptions, type Receipt } from './messages.js';
+import { copyData, type Receipt } from './messages.js';
 import type { RoomChange } from './room-change.js';
 
 const PENDING_MAX = 10_000;
@@ -24,7 +24,7 @@ export interface OutboxOptions {
 }
 
 /** A message whose outcome is not known yet. */
-export interface PendingMessage extends MessageOptions {
+export interface PendingMessage {
   channel: string;
   data: unknown;
   change?: Change;
@@ -106,18 +106,17 @@ export class Outbox implements LaneOwner {
     return refusal;
   }
 
-  add(channel: string, data: unknown, change?: Change, options?: MessageOptions): Promise<Receipt> {
+  add(channel: string, data: unknown, change?: Change): Promise<Receipt> {
     this.#takeOver();
     const count = [...this.#lanes.values()].reduce((sum, lane) => sum + lane.entries.length, 1);
     if (count > PENDING_MAX) {
       throw new SkeinError(ErrorCode.limitExceeded, `unanswered messages: ${count} (expected: at most ${PENDING_MAX})`);
     }
-    return this.#lane(channel, change?.kind !== 'read').add(data, change, options);
+    return this.#lane(channel, change?.kind !== 'read').add(data, change);
   }
 
   pending(): PendingMessage[] {
-    return this.#entries().map(({ message: { channel, data, change, options }, receipt }) => ({
-      ...copyOptions(options),
+    return this.#entries().map(({ message: { channel, data, change }, receipt }) => ({
       channel,
       data: data === undefined ? data : JSON.parse(JSON.stringify(data)) as unknown,
       change: change && { ...change, ...(change.room && { room: copyData(change.room) as RoomChange }) },

@@ -3,7 +3,6 @@ package dev.skein.client;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * A message with its place in the order.
@@ -11,7 +10,7 @@ import java.util.OptionalLong;
  * @param channel full name, {@code namespace:name}
  * @param position its place; for an ephemeral message the place it came after
  * @param shardSerial its place in the shard; 0 for an ephemeral message
- * @param time log time, never decreasing within a shard; or an imported message's own
+ * @param time log time, never decreasing within a shard
  * @param ephemeral delivered in place but not kept in the history
  * @param messageId the publisher's id, if it gave one
  * @param producer identity of the publishing client, if it had one
@@ -21,8 +20,6 @@ import java.util.OptionalLong;
  * @param key the publisher's key, if it gave one
  * @param change what it does to an earlier message, if it is a change
  * @param author the user who published it, or for whom a service did
- * @param thread the serial of the message that it replies to
- * @param imported whether it was published with a time in the past
  */
 public record Message(
         String channel,
@@ -37,10 +34,7 @@ public record Message(
         Payload payload,
         Optional<String> key,
         Optional<Change> change,
-        Optional<Author> author,
-        OptionalLong thread,
-        Mentions mentions,
-        boolean imported)
+        Optional<Author> author)
         implements SubscriptionEvent {
 
     public Message {

@@ -23,7 +23,5 @@ public enum Permission {
     /** Forcing recovery from a lost quorum. */
     RECOVER,
     /** Reading the audit log. */
-    AUDIT,
-    /** Publishing messages with their original times. */
-    IMPORT
+    AUDIT
 }

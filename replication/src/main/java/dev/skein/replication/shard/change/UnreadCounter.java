@@ -12,7 +12,6 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.channel.ReadableMessages;
-import dev.skein.replication.shard.channel.Threading;
 import dev.skein.replication.shard.room.RoomRefusals;
 import dev.skein.replication.shard.room.RoomRows;
 import dev.skein.replication.shard.row.Progress;
@@ -40,7 +39,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         if (!progress.hasParticipants()) {
             return count(head, 0);
         }
-        ParticipantRecord own = new RoomRows(view).own(channel, user);
+        ParticipantRecord own = new RoomRows(view).participant(channel, user);
         return RoomRows.takesPart(own)
                 ? count(head, own.getJoinedSerial())
                 : UnreadCount.newBuilder()
@@ -57,7 +56,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         long read = rows.readThrough(reader);
         long firstUnread = Math.max(Math.max(read + 1, joinedSerial), head.firstReadable());
 
-        Counting counting = new Counting(Threading.user(reader));
+        Counting counting = new Counting(MessageLists.user(reader));
         long unlisted = new MessageLists(head).visit(view, firstUnread, counting::add);
         if (unlisted >= firstUnread) {
             try (Cursor originals = rows.originals(firstUnread, unlisted)) {
@@ -96,8 +95,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
 
         /** Returns whether the count goes on. */
         boolean add(Listed message) {
-            // Imported messages precede all others, and are not unread.
-            if (message.expiresMillis() == 0 || --left < 0) {
+            if (--left < 0) {
                 return false;
             }
             unread += message.user() == reader || message.expiresMillis() <= progress.logTime ? 0 : 1;

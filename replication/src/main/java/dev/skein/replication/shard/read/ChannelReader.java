@@ -168,11 +168,7 @@ public final class ChannelReader {
     /** Whether the rooms of a section let its author write now. */
     public boolean admits(SectionView section) {
         return !section.byUser()
-                || fromView(view -> {
-                    Progress progress = Progress.of(view);
-                    progress.advanceTime(time.wallMillis());
-                    return RoomTable.denial(new RoomRows(view), section, progress) == null;
-                });
+                || fromView(view -> RoomTable.denial(new RoomRows(view), section, time.wallMillis()) == null);
     }
 
     private <T> T fromView(Function<StoreView, T> read) {

@@ -85,22 +85,17 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
 
     /** Only the time to live. */
     public static long ttlMillis(SectionView section, int ordinal, WireReader reader) {
-        return number(MessageBody.TTL_MS_FIELD_NUMBER, section, ordinal, reader);
-    }
-
-    /** Only one field that holds a number. */
-    public static long number(int field, SectionView section, int ordinal, WireReader reader) {
         section.body(ordinal, reader);
-        long number = 0;
+        long ttl = 0;
         try {
             for (int tag = reader.tag(); tag != 0; tag = reader.tag()) {
-                if (tag == (field << 3 | WireFormat.WIRETYPE_VARINT)) {
-                    number = reader.varint();
+                if (tag == TTL_TAG) {
+                    ttl = reader.varint();
                 } else {
                     reader.skip(tag);
                 }
             }
-            return number;
+            return ttl;
         } catch (IOException notAMessageBody) {
             return 0;
         }

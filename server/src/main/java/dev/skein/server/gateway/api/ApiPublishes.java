@@ -167,11 +167,7 @@ final class ApiPublishes {
                 .setPayload(payload)
                 .setKey(request.getKey())
                 .setTtlMs(request.getTtlMs())
-                .setUser(request.getUser())
-                .setThread(request.getThread())
-                .addAllMentions(request.getMentionsList())
-                .setMentionsEverybody(request.getMentionsEverybody())
-                .setTimeMs(request.getTime());
+                .setUser(request.getUser());
         if (request.hasChange()) {
             body.setChange(ApiChanges.parse(request.getChange()));
         }

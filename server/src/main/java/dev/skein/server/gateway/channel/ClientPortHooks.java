@@ -157,7 +157,8 @@ public final class ClientPortHooks implements ChannelHooks {
             client.publish(
                     hook,
                     caller.user(),
-                    ApiChanges.forHook(channel, message).setMessageId(identify(channel, message)),
+                    ApiChanges.forHook(channel, message.getPayload(), message.getChange())
+                            .setMessageId(identify(channel, message)),
                     outcome -> {
                         if (outcome instanceof HookOutcome.Approved approval) {
                             approved.accept(
@@ -197,7 +198,7 @@ public final class ClientPortHooks implements ChannelHooks {
                             message.getIdByUser() && result.getIdempotencyKey().isEmpty())
                     .build();
             return new ChannelHooks.Approval(
-                    Publications.withTags(Publications.withContext(body, message), result.getTagsMap()),
+                    Publications.withTags(Publications.withChange(body, message.getChange()), result.getTagsMap()),
                     result.getSkipHistory());
         }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Change;
-import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.HistoryResult;
 import dev.skein.proto.edge.v1.HookResult;
@@ -157,11 +156,8 @@ final class Asking {
         if (!passesBeforeHook(request)) {
             return;
         }
-        MessageBody.Builder body = request.context().toBuilder().setPayload(request.data());
-        if (request.isChange()) {
-            body.setChange(asStored(channel, request.change()));
-        }
-        var message = ApiChanges.forHook(channel, body.build()).setEphemeral(request.ephemeral());
+        Change change = asStored(channel, request.change());
+        var message = ApiChanges.forHook(channel, request.data(), change).setEphemeral(request.ephemeral());
         Numbering numbering = request.numbering();
         if (numbering != null) {
             message.setMessageId(numbering.messageId());

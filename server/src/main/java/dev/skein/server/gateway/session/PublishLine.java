@@ -67,8 +67,6 @@ final class PublishLine {
         boolean goesAlone() {
             return isEphemeral()
                     || request.isChange()
-                    || request.context().getThread() != 0
-                    || request.context().getMentionsEverybody()
                     || (approval != null && !approval.getIdempotencyKey().isEmpty());
         }
     }
@@ -194,9 +192,9 @@ final class PublishLine {
             boolean needsId = each.request.numbering() != null
                     || !(each.isEphemeral() || ChangeKinds.isMarker(each.request.change()));
             String messageId = needsId ? each.messageId : "";
-            MessageBody body = Publications.withContext(
+            MessageBody body = Publications.withChange(
                     Publications.body(each.request.data(), session.client().info(channel), messageId),
-                    each.request.context());
+                    each.request.change());
             messages.addMessages(
                     each.approval == null
                             ? body

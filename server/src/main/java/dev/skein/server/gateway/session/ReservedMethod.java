@@ -22,9 +22,6 @@ enum ReservedMethod {
     PARTICIPANTS("skein.participants"),
     REACTIONS("skein.reactions"),
     ROOMS("skein.rooms"),
-    DIRECTORY("skein.directory"),
-    TOTALS("skein.totals"),
-    MARK_ALL_READ("skein.mark_all_read"),
     WATCH_ROOMS("skein.watch_rooms"),
     GATEWAYS("skein.gateways"),
     PING("skein.ping");

@@ -43,7 +43,6 @@ final class BodyCheck {
     private final WireReader body;
     private @Nullable WireReader header;
     private boolean allNamed = true;
-    private boolean hasThreading;
     private Change change = Change.getDefaultInstance();
 
     // Of the last body.
@@ -82,11 +81,6 @@ final class BodyCheck {
         return allNamed;
     }
 
-    /** Whether a body walked so far has a thread, a mention or a time. */
-    boolean hasThreading() {
-        return hasThreading;
-    }
-
     /** The change of a section that has passed; unset if it has only ordinary messages. */
     Change change() {
         return change;
@@ -100,13 +94,12 @@ final class BodyCheck {
         try {
             section.body(ordinal, body);
             walk(ordinal);
-            int escapes = escapesOfUser(ordinal, bytes)
-                    + (hasThreading ? JsonEscapes.mentionBytes(MessageBody.parseFrom(section.message(ordinal))) : 0);
+            int escapes = escapesOfUser(ordinal, bytes);
             if (bytes + escapes > facts.messageBytesMax()) {
                 String measure = "with its headers as JSON bytes";
                 return SectionRefusals.messageTooLarge(part, place, measure, bytes + escapes, facts);
             }
-            if ((hasChange || hasThreading || (hasUser && !authored)) && !facts.changes()) {
+            if ((hasChange || (hasUser && !authored)) && !facts.changes()) {
                 return facts.changesOff();
             }
             if (!hasChange) {
@@ -156,8 +149,6 @@ final class BodyCheck {
             } else if (tag == USER) {
                 user(body.length());
             } else {
-                int field = WireFormat.getTagFieldNumber(tag);
-                hasThreading |= field >= MessageBody.THREAD_FIELD_NUMBER && field <= MessageBody.TIME_MS_FIELD_NUMBER;
                 unknown(body, tag, MessageBody.USER_FIELD_NUMBER, "");
             }
         }

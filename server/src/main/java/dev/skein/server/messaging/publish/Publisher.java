@@ -16,7 +16,6 @@ import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Turns;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -24,12 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** All publishes of one session: its limits, and a lane for each shard it publishes to. Owned by the session's loop. */
 public final class Publisher {
@@ -40,9 +36,6 @@ public final class Publisher {
 
     private record Charge(PendingPublish pending, long share, Turns<PublishShares.Lane>.Turn turn) {}
 
-    /** @param refusal null if it only waits behind others */
-    private record Held(PendingPublish pending, @Nullable CompletableFuture<Optional<Error>> refusal) {}
-
     private final Parts parts;
     private final Loop loop;
 
@@ -52,9 +45,6 @@ public final class Publisher {
     private final IdentityHashMap<CheckedPublish, Charge> charged = new IdentityHashMap<>(0);
     /** Those of them that are in no lane yet. */
     private final Set<PendingPublish> awaitingTurn = new LinkedHashSet<>(0);
-
-    /** The publishes that wait for a {@link BlockCheck}, and those behind them, in order. */
-    private final Queue<Held> held = new ArrayDeque<>(0);
 
     private final Sender sender = new Sender();
 
@@ -147,7 +137,6 @@ public final class Publisher {
         lanes.clear();
         charged.values().forEach(charge -> release(charge, true));
         awaitingTurn.clear();
-        held.clear();
         charged.clear();
         sender.leave();
     }
@@ -169,7 +158,7 @@ public final class Publisher {
             String expected = "at most " + parts.unanswered.max() + " unanswered on the node";
             refuse(Errors.overloaded(Checks.text("publish bytes", publish.bytes(), expected)), reply);
         } else if (share == Caller.SERVICE_SHARE) {
-            submit(accept(publish, reply));
+            submit(publish.shard(), accept(publish, reply));
         } else {
             submitForUser(publish, share, reply);
         }
@@ -198,7 +187,7 @@ public final class Publisher {
                 expire(pending);
             } else {
                 awaitingTurn.remove(pending);
-                submit(pending);
+                submit(publish.shard(), pending);
             }
         });
     }
@@ -232,34 +221,8 @@ public final class Publisher {
         });
     }
 
-    private void submit(PendingPublish pending) {
-        CompletableFuture<Optional<Error>> refusal = parts.blocks.begin(pending.publish);
-        if (refusal == null && held.isEmpty()) {
-            enterLane(pending);
-            return;
-        }
-        held.add(new Held(pending, refusal));
-        if (refusal != null) {
-            var _ = refusal.thenRunAsync(this::releaseHeld, loop::execute);
-        }
-    }
-
-    private void releaseHeld() {
-        for (Held first = held.peek();
-                first != null && (first.refusal == null || first.refusal.isDone());
-                first = held.peek()) {
-            held.remove();
-            Optional<Error> refusal = first.refusal == null ? Optional.empty() : first.refusal.join();
-            if (refusal.isPresent()) {
-                first.pending.answer(new PublishOutcome.Refused(refusal.get()));
-            } else {
-                enterLane(first.pending);
-            }
-        }
-    }
-
-    private void enterLane(PendingPublish pending) {
-        lanes.computeIfAbsent(pending.publish.shard(), this::newLane).submit(pending);
+    private void submit(ShardId shard, PendingPublish pending) {
+        lanes.computeIfAbsent(shard, this::newLane).submit(pending);
         startTicking();
     }
 
@@ -307,7 +270,6 @@ public final class Publisher {
      * @param limits what namespaces allow their users
      * @param shares what each user has unanswered
      * @param relay carries ephemeral messages past the log
-     * @param blocks knows who may not add whom to a room
      */
     public record Parts(
             PublishCheck check,
@@ -320,8 +282,7 @@ public final class Publisher {
             ModerationAudit moderation,
             WriteLimits limits,
             PublishShares shares,
-            EphemeralRelay relay,
-            BlockCheck blocks) {
+            EphemeralRelay relay) {
 
         /** The same for a gateway and for dead letters, which may use reserved headers and producer ids. */
         public Parts ofGateway() {
@@ -336,8 +297,7 @@ public final class Publisher {
                     moderation,
                     limits,
                     shares,
-                    relay,
-                    blocks);
+                    relay);
         }
     }
 }

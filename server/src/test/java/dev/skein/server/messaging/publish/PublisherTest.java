@@ -148,8 +148,7 @@ class PublisherTest implements Proposals {
                         node.moderation(),
                         node.limits(),
                         node.shares(),
-                        node.relay(),
-                        node.blocks()),
+                        node.relay()),
                 loop);
     }
 }

@@ -1,6 +1,5 @@
 package dev.skein.systemtests.edge;
 
-import dev.skein.client.admin.Presence;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -100,7 +99,8 @@ class ClientJsSystemTest {
                 .join();
         grpc.admin()
                 .createNamespace(NamespaceSpec.builder("teams")
-                        .shards(2).changes(true).presence(Presence.on())
+                        .shards(2)
+                        .changes(true)
                         .rooms(RoomOptions.none().withParticipants(true))
                         .build())
                 .join();

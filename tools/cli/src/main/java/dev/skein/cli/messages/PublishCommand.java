@@ -189,10 +189,7 @@ public final class PublishCommand implements Callable<Integer> {
                 template.timeToLive(),
                 template.key(),
                 template.change(),
-                template.user(),
-                template.thread(),
-                template.mentions(),
-                template.time());
+                template.user());
     }
 
     private OutgoingMessage template() {

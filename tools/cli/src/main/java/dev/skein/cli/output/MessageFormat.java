@@ -167,7 +167,6 @@ public final class MessageFormat {
                 "edited", folded.edited().map(Instant::toString).orElse(null),
                 "editor", folded.editor().orElse(null),
                 "reactions", reactions(folded)));
-        folded.replies().ifPresent(replies -> json.put("replies", replies.count()));
         return json;
     }
 
@@ -186,10 +185,7 @@ public final class MessageFormat {
                 folded.payload(),
                 message.key(),
                 Optional.empty(),
-                message.author(),
-                message.thread(),
-                message.mentions(),
-                message.imported());
+                message.author());
     }
 
     private static Map<String, Long> reactions(FoldedMessage folded) {

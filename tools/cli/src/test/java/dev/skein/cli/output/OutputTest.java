@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Author;
 import dev.skein.client.Header;
-import dev.skein.client.Mentions;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
 import dev.skein.client.Position;
@@ -17,7 +16,6 @@ import java.io.Writer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -82,10 +80,7 @@ class OutputTest {
                         plain.payload(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(author),
-                        OptionalLong.empty(),
-                        Mentions.NONE,
-                        false));
+                        Optional.of(author)));
 
         String json = printed.toString(UTF_8);
         assertTrue(json.contains("\"author\":{\"user\":\"ann\",\"client\":\"c\",\"info\":\"{}\""), json);
@@ -118,9 +113,6 @@ class OutputTest {
                 Payload.of(payload),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Mentions.NONE,
-                false);
+                Optional.empty());
     }
 }
