@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import dev.skein.server.runtime.startup.WarmUp;
-import java.util.concurrent.Executor;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.SoftwareVersion;
@@ -59,6 +57,7 @@ import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.PeerDirectory;
 import dev.skein.server.runtime.metrics.BucketedRegistry;
 import dev.skein.server.runtime.startup.StartException;
+import dev.skein.server.runtime.startup.WarmUp;
 import dev.skein.server.runtime.tls.NodeTransport;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
@@ -70,6 +69,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
