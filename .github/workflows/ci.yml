@@ -16,6 +16,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ['', long]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -35,9 +39,9 @@ jobs:
           mvn -B -N dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin \
             -DoutputDirectory="$RUNNER_TEMP"
           echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >> "$GITHUB_PATH"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-reports
+          name: test-reports-${{ strategy.job-index }}
           path: "**/target/*-reports"

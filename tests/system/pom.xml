@@ -105,7 +105,7 @@
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
               <skipITs>${slow.skip}</skipITs>
-              <groups>fixed-rate</groups>
+              <groups>fixed-rate &amp; (${test.tags})</groups>
               <forkCount>1</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/fixed-rate-summary.xml</summaryFile>
             </configuration>

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The long runs of {@link ShardSimulationTest}.  */
 @Tag("slow")
+@Tag("long")
 final class ShardSimulationIT {
 
     private static final int SCHEDULES = 28_000;

@@ -19,6 +19,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** The command end to end, at its smallest. The figures themselves are nobody's business here. */
 @Tag("slow")
+@Tag("long")
 class BenchSystemTest {
 
     @TempDir

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Java client and one region of three nodes, on slow links and with a node that has lost its peers. */
 @Timeout(240)
 @Tag("slow")
+@Tag("long")
 class BadNetworkSystemTest {
 
     private static final Cut CLIENTS = Cut.off("clients/us");

@@ -23,6 +23,7 @@ import tools.jackson.databind.ObjectMapper;
 /** The drill is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
 @Tag("slow")
+@Tag("long")
 class DrillSystemTest {
 
     private static final String FIELDS =

@@ -26,6 +26,7 @@ import tools.jackson.databind.JsonNode;
 /** The example chat in Chromium, behind a proxy that refuses WebSockets and adds a path prefix, or a slow one. */
 @Timeout(400)
 @Tag("slow")
+@Tag("long")
 class ChatOnBadNetworksSystemTest {
 
     @Test

@@ -15,6 +15,7 @@ import tools.jackson.databind.ObjectMapper;
 /** The shortest change scenario. Its time limits are wide, because they belong to quiet machines. */
 @Tag("fixed-rate")
 @Tag("slow")
+@Tag("long")
 class ChangeSystemTest {
 
     @Test

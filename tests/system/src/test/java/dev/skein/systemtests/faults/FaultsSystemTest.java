@@ -19,6 +19,7 @@ import tools.jackson.databind.ObjectMapper;
 /** The conductor is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
 @Tag("slow")
+@Tag("long")
 class FaultsSystemTest {
 
     @TempDir

@@ -16,6 +16,7 @@ import tools.jackson.databind.ObjectMapper;
 /** Power cuts of one node and of all, where disks can be made. Bounds on time are wide open: they belong to quiet machines. */
 @Tag("fixed-rate")
 @Tag("slow")
+@Tag("long")
 class PowerCutSystemTest {
 
     @TempDir

@@ -40,31 +40,37 @@ class ModelIT {
     }
 
     @Test
+    @Tag("long")
     void everyReaderAgreesWithTheModelInALongSequence(@TempDir Path directory) throws IOException {
         run(LONG, directory, Optional.empty());
     }
 
     @Test
+    @Tag("long")
     void everyReaderAgreesWithTheModelWhenMessagesChange(@TempDir Path directory) throws IOException {
         run(CHANGES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
     }
 
     @Test
+    @Tag("long")
     void everyReaderAgreesWithTheModelWhenARecoveryLosesWhatABackupHas(@TempDir Path directory) throws IOException {
         run(LOSSES, directory, OpenRooms.buildClient(directory.resolve("client-js")));
     }
 
     @Test
+    @Tag("long")
     void everyUserAgreesWithTheModelWhenParticipantsChange(@TempDir Path directory) throws IOException {
         run(PARTICIPANTS, directory, Optional.empty());
     }
 
     @Test
+    @Tag("long")
     void everyUserAgreesWithTheModelWhenRoomChangesAreCompacted(@TempDir Path directory) throws IOException {
         run(COMPACTION, directory, Optional.empty());
     }
 
     @Test
+    @Tag("long")
     void everyReaderAgreesWithTheModelThroughARecovery(@TempDir Path directory) throws IOException {
         run(SHORT, directory, Optional.empty());
     }
