@@ -146,8 +146,11 @@ class JoiningIT {
                         SetDraining.newBuilder().setNode(cluster.id(node).value()))
                 .build();
         eventually("a snapshot in " + snapshots, () -> {
-            ReplicationNode leader = cluster.node(cluster.name(
-                    cluster.node(node).controlLeader().orElseThrow().value()));
+            var known = cluster.node(node).controlLeader();
+            if (known.isEmpty()) {
+                return false;
+            }
+            ReplicationNode leader = cluster.node(cluster.name(known.get().value()));
             CompletableFuture.allOf(IntStream.range(0, 250)
                             .mapToObj(i -> leader.proposeControl(nothingNew).exceptionally(refused -> 0L))
                             .toArray(CompletableFuture[]::new))
