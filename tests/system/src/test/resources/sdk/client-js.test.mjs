@@ -178,11 +178,13 @@ test('a refused change does not disturb the messages behind it', async (t) => {
 
   const outcomes = await Promise.allSettled([
     room.edit(serial, 'mine'), room.react(serial, '+'), room.react(99, '+'), room.react(serial, '+'), room.send('b'),
-    room.edit(3, 'c', { expectedVersion: 2 }), room.append(3, 'd', { expectedVersion: 3 }), room.markRead(serial),
+    room.edit(3, 'c', { expectedVersion: 2 }), room.append(3, 'd', { expectedVersion: 3 }),
   ]);
+  // A marker has a queue of its own, so it could have overtaken those.
+  await room.markRead(serial);
 
   const results = outcomes.map(({ value, reason }) => value?.serial ?? reason?.code);
-  assert.deepEqual(results, [193, 2, 192, 2, 3, 194, 4, undefined]);
+  assert.deepEqual(results, [193, 2, 192, 2, 3, 194, 4]);
   assert.equal(room.read, serial);
   await eventually(() => room.messages.at(-1).version === 4);
   assert.deepEqual(room.messages, (await api.foldedHistory('rooms:a', { user: 'bob' })).messages);
