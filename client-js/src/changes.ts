@@ -29,6 +29,38 @@ export interface Reaction {
   own: boolean;
 }
 
+/** The thread of a message. */
+export interface Replies {
+  count: number;
+  /** The serial of the newest reply. */
+  last: number;
+  lastTime: Date;
+}
+
+/** Where a room opens. Give at most one. If no such message exists, it opens at its end. */
+export interface Place {
+  /** Around the first message at or after this serial. */
+  around?: number;
+  /** Around the first message at or after this time. */
+  at?: Date;
+  /** Around the user's first unread message. */
+  firstUnread?: boolean;
+}
+
+/** Which page of folded history to read. */
+export interface FoldedQuery extends Place {
+  /** 1 to 300; 50. */
+  limit?: number;
+  /** The newest messages below this serial. */
+  before?: number;
+  /** The oldest messages above this serial. */
+  after?: number;
+  /** The replies to the message with this serial. Otherwise replies are left out. */
+  thread?: number;
+  /** Only the room's pinned messages. */
+  pinned?: boolean;
+}
+
 /** A message with its changes applied. `data` is that of its last edit. */
 export interface FoldedMessage<T = unknown> extends Message<T> {
   /** What was appended since then, in order; undefined for a part that is not JSON. */
@@ -46,12 +78,18 @@ export interface FoldedMessage<T = unknown> extends Message<T> {
   reactions: Reaction[];
   /** In a page: what was left of its time to live, if it has one. */
   expiresInMs?: number;
+  /** Absent if it has none. */
+  replies?: Replies;
 }
 
 export interface FoldedPage<T = unknown> extends Page<T> {
   messages: FoldedMessage<T>[];
   /** The user's read marker; 0 if there is none. */
   read: number;
+  /** Asks for the next newer page; absent at the end of the channel, and in a page that was read with `before`. */
+  after?: number;
+  /** The serial of the message that `around`, `at` or `firstUnread` has found. */
+  anchor?: number;
 }
 
 export interface Unread {
@@ -67,7 +105,13 @@ export interface Unread {
   error?: SkeinError;
 }
 
-export interface WireFolded extends WireMessage {
+export interface WireReplies {
+  replies?: number;
+  last_reply?: number;
+  last_reply_time?: number;
+}
+
+export interface WireFolded extends WireMessage, WireReplies {
   version: number;
   edited?: number;
   edit_offset?: number;
@@ -81,6 +125,8 @@ export interface WireFolded extends WireMessage {
 export interface WireFoldedPage extends WirePosition {
   publications?: WireFolded[];
   before?: number;
+  after?: number;
+  anchor?: number;
   read?: number;
 }
 
@@ -113,9 +159,20 @@ export function toWireChange({ expectedVersion, room, ...rest }: Change): object
   return { ...rest, expected_version: expectedVersion, ...(room && { room: toWireRoomChange(room) }) };
 }
 
+export function toWireQuery<Q extends FoldedQuery>({ at, firstUnread, ...rest }: Q): object {
+  check(at === undefined || (at instanceof Date && !Number.isNaN(at.getTime())), 'at', at, 'a valid Date');
+  return { ...rest, ...(at && { at: Math.max(1, at.getTime()) }), ...(firstUnread && { first_unread: true }) };
+}
+
+export function toReplies({ replies: count, last_reply: last = 0, last_reply_time: ms = 0 }: WireReplies) {
+  return count ? { count, last, lastTime: new Date(ms) } : undefined;
+}
+
 export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
   const messages = (wire.publications ?? []).map(toFoldedMessage<T>);
-  return { messages, position: toPosition(wire), before: wire.before, read: wire.read ?? 0 };
+  const { before, read = 0, after, anchor } = wire;
+  const more = { ...(after !== undefined && { after }), ...(anchor !== undefined && { anchor }) };
+  return { messages, position: toPosition(wire), before, read, ...more };
 }
 
 export function toFoldedMessage<T>(message: WireFolded): FoldedMessage<T> {
@@ -127,6 +184,7 @@ export function toFoldedMessage<T>(message: WireFolded): FoldedMessage<T> {
     ...(message.version !== message.offset && { editor: message.editor, keptTags: message.kept_tags ?? {} }),
     ...(message.edit_offset !== undefined && { editSerial: message.edit_offset }),
     ...(message.expires_in_ms !== undefined && { expiresInMs: message.expires_in_ms }),
+    ...(message.replies !== undefined && { replies: toReplies(message) }),
     reactions: (message.reactions ?? []).map(({ reaction, count, own = false }) => ({ reaction, count, own })),
   };
 }

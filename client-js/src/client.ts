@@ -1,13 +1,15 @@
 import { backoffMs, Semaphore, sleep } from './async.js';
 import {
-  type Change, copyChange, type FoldedPage, toFoldedPage, toUnread, type Unread, type WireFoldedPage, type WireUnread,
+  type Change, copyChange, type FoldedPage, type FoldedQuery, toFoldedPage, toUnread, toWireQuery, type Unread,
+  type WireFoldedPage, type WireUnread,
 } from './changes.js';
 import type { Connection } from './connection.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import { Feed } from './feed.js';
 import type { Send } from './lane.js';
 import {
-  type Author, checkChannel, copyData, DATA_BYTES_MAX, type Page, type Receipt, sizeOf, toPage, type WirePage,
+  type Author, checkChannel, copyData, copyOptions, DATA_BYTES_MAX, type Mentions, type MessageOptions, type Page,
+  type Receipt, sizeOf, toPage, type WirePage,
 } from './messages.js';
 import { Outbox, type OutboxOptions, type PendingMessage } from './outbox.js';
 import { Room, type RoomOptions } from './room.js';
@@ -42,6 +44,8 @@ export interface HistoryOptions {
   /** Asks the shard's leader, so that the page has every message and deletion that was acknowledged to anybody. */
   consistent?: boolean;
 }
+
+export type FoldedOptions = HistoryOptions & FoldedQuery;
 
 /** A client of a Skein cluster. It connects at once, and stays connected until it is closed. */
 export class Skein {
@@ -91,24 +95,26 @@ export class Skein {
    * Publishes exactly once, after this client's earlier messages to the channel. If it rejects without
    * `outcomeUnknown`, the message will never appear.
    */
-  async publish(channel: string, data: unknown): Promise<Receipt> {
+  async publish(channel: string, data: unknown, options?: MessageOptions): Promise<Receipt> {
     this.#checkOpen();
     checkChannel(channel);
-    return this.#outbox.add(channel, copyData(data));
+    return this.#outbox.add(channel, copyData(data), undefined, copyOptions(options));
   }
 
-  /** The same for a change of an earlier message. Only an edit or an append has data. */
-  async change(channel: string, change: Change, data?: unknown): Promise<Receipt> {
+  /** The same for a change of an earlier message. Only an edit or an append has data, only an edit mentions. */
+  async change(channel: string, change: Change, data?: unknown, mentions?: Mentions): Promise<Receipt> {
     this.#checkOpen();
     checkChannel(channel);
-    return this.#outbox.add(channel, data === undefined ? undefined : copyData(data), copyChange(change));
+    const copy = data === undefined ? undefined : copyData(data);
+    return this.#outbox.add(channel, copy, copyChange(change), copyOptions(mentions));
   }
 
-  /** Reads a channel's newest messages with their changes applied, and keeps them up to date. */
+  /** Reads a page of a channel or of a thread with its changes applied, and keeps it up to date. */
   openRoom<T = unknown>(channel: string, options: RoomOptions<T>): Promise<Room<T>> {
+    const { thread } = options;
     return Room.open(this, channel, options, {
-      page: (page) => this.foldedHistory(channel, page),
-      outline: (page) => this.#page('skein.folded_history', channel, page, { outline: true }),
+      page: (page) => this.foldedHistory(channel, { ...page, thread }),
+      outline: (page) => this.#page('skein.folded_history', channel, page, { outline: true, thread }),
     });
   }
 
@@ -169,8 +175,10 @@ export class Skein {
   }
 
   /** The same with changes applied: each message once, in its original place and present state. */
-  async foldedHistory<T = unknown>(channel: string, options: HistoryOptions = {}): Promise<FoldedPage<T>> {
-    return toFoldedPage(await this.#page<WireFoldedPage>('skein.folded_history', channel, options));
+  async foldedHistory<T = unknown>(channel: string, options: FoldedOptions = {}): Promise<FoldedPage<T>> {
+    const { after, around, at, firstUnread, thread, pinned } = options;
+    const more = toWireQuery({ after, around, at, firstUnread, thread, pinned });
+    return toFoldedPage(await this.#page<WireFoldedPage>('skein.folded_history', channel, options, more));
   }
 
   /** The user's unread counts, in the order of the channels. They include this client's own read markers. */

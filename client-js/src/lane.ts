@@ -1,7 +1,7 @@
 import { backoffMs, Deferred, randomId, Timer } from './async.js';
 import { type Change, toWireChange } from './changes.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
-import { type Receipt, sizeOf, toReceipt, type WireReceipt } from './messages.js';
+import { type MessageOptions, type Receipt, sizeOf, toReceipt, toWireOptions, type WireReceipt } from './messages.js';
 
 /** Messages of one channel that are in flight together. */
 const WINDOW = 64;
@@ -20,6 +20,7 @@ export interface StoredMessage {
   channel: string;
   data: unknown;
   change?: Change;
+  options?: MessageOptions;
   /** Empty for a read marker. */
   producer: string;
   sequence: number;
@@ -89,13 +90,13 @@ export class Lane {
     private readonly numbered: boolean,
   ) {}
 
-  add(data: unknown, change?: Change): Promise<Receipt> {
+  add(data: unknown, change?: Change, options?: MessageOptions): Promise<Receipt> {
     if (this.entries.every(({ restored = false }) => restored) && Date.now() >= this.#producerEndMs) {
       this.#renumber(this.entries.length);
     }
     const receipt = new Deferred<Receipt>();
     const deadlineMs = Math.max(Date.now(), this.#nextMarkerMs) + this.owner.timeoutMs;
-    const message = { channel: this.channel, data, change, deadlineMs, ...this.#nextNumber() };
+    const message = { channel: this.channel, data, change, options, deadlineMs, ...this.#nextNumber() };
     this.entries.push({ message, receipt, inDoubt: false });
     this.#mergeMarkers();
     this.owner.save();
@@ -144,7 +145,7 @@ export class Lane {
   #fillWindow(first: StoredMessage, send: Send): void {
     let bytes = this.#attempts.reduce((sum, attempt) => sum + attempt.bytes, 0);
     for (const entry of this.entries.slice(this.#attempts.length, this.#intervalMs > 0 ? 1 : this.#window)) {
-      const { channel, data, producer, sequence } = entry.message;
+      const { channel, data, options, producer, sequence } = entry.message;
       if (producer !== first.producer || bytes >= WINDOW_BYTES) {
         return;
       }
@@ -153,7 +154,7 @@ export class Lane {
       bytes += attempt.bytes;
       this.#attempts.push(attempt);
       const number = this.numbered && { producer, sequence, confirmed: first.sequence - 1 };
-      void send({ channel, data, change, ...number }, !this.numbered)
+      void send({ channel, data, change, ...(options && toWireOptions(options)), ...number }, !this.numbered)
         .then(toReceipt, toError)
         .then((outcome) => this.#answered(attempt, outcome));
     }

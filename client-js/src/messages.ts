@@ -27,11 +27,27 @@ export type ChangeKind = 'edit' | 'append' | 'delete' | 'react' | 'unreact' | 'r
  */
 export const ROOM_KIND = 'room' as string as ChangeKind;
 
-export interface Message<T = unknown> {
+/** Whom a message or an edit mentions. An edit replaces the mentions of its message. */
+export interface Mentions {
+  /** Up to 50 users. */
+  mentions?: readonly string[];
+  /** Every participant. A user must moderate the room. */
+  mentionsEverybody?: boolean;
+}
+
+/** These need a namespace with changes. */
+export interface MessageOptions extends Mentions {
+  /** The serial of the message that it replies to. */
+  thread?: number;
+}
+
+export interface Message<T = unknown> extends MessageOptions {
   /** 0 for an ephemeral message. */
   serial: number;
   ephemeral: boolean;
   time: Date;
+  /** It was published with a time in the past. */
+  imported?: boolean;
   data: T;
   /** A payload that is not JSON. `data` is then null. */
   base64?: string;
@@ -115,6 +131,20 @@ export function copyData(data: unknown): unknown {
   return JSON.parse(json);
 }
 
+/** A checked copy; undefined if nothing is set. The gateway checks the values. */
+export function copyOptions(options: MessageOptions = {}): MessageOptions | undefined {
+  const { thread, mentions, mentionsEverybody, ...rest } = options;
+  const unknown = Object.keys(rest);
+  check(unknown.length === 0, 'option', unknown[0], 'only thread, mentions, mentionsEverybody');
+  check(thread === undefined || (Number.isSafeInteger(thread) && thread > 0), 'thread', thread, 'a serial');
+  const isSet = thread !== undefined || mentions !== undefined || mentionsEverybody !== undefined;
+  return isSet ? (copyData(options) as MessageOptions) : undefined;
+}
+
+export function toWireOptions({ thread, mentions, mentionsEverybody }: MessageOptions = {}): object {
+  return JSON.parse(JSON.stringify({ thread, mentions, mentions_everybody: mentionsEverybody })) as object;
+}
+
 export function toPosition(wire: WirePosition): Position {
   return { epoch: wire.epoch ?? '', serial: wire.offset ?? 0 };
 }
@@ -125,7 +155,8 @@ export function toReceipt(wire: WireReceipt): Receipt {
 
 export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {} }: WireMessage): Message<T> {
   const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...rest } = tags;
-  const { 'skein-edge-moderator': forAll, 'skein-edge-base64': pushed, ...own } = rest;
+  const { 'skein-edge-moderator': forAll, 'skein-edge-base64': pushed, 'skein-edge-thread': thread, ...others } = rest;
+  const { 'skein-edge-mentions': named, 'skein-edge-everybody': all, 'skein-edge-imported': imported, ...own } = others;
   const room = kind === ROOM_KIND && { room: toRoomChange(data as WireRoomChange) };
   const more = { ...(forAll && { moderator: true }), ...room };
   return {
@@ -138,6 +169,10 @@ export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {}
     key,
     change: kind ? { kind: kind as ChangeKind, target: Number(target ?? 0), reaction, ...more } : undefined,
     tags: own,
+    ...(thread && { thread: Number(thread) }),
+    ...(named && { mentions: JSON.parse(named) as string[] }),
+    ...(all && { mentionsEverybody: true }),
+    ...(imported && { imported: true }),
   };
 }
 

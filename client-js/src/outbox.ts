@@ -2,7 +2,7 @@ import type { Change } from './changes.js';
 import { check, ErrorCode, SkeinError } from './errors.js';
 import { type Identity, UserBinding } from './identity.js';
 import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
-import { copyData, type Receipt } from './messages.js';
+import { copyData, copyOptions, type MessageOptions, type Receipt } from './messages.js';
 import type { RoomChange } from './room-change.js';
 
 const PENDING_MAX = 10_000;
@@ -24,7 +24,7 @@ export interface OutboxOptions {
 }
 
 /** A message whose outcome is not known yet. */
-export interface PendingMessage {
+export interface PendingMessage extends MessageOptions {
   channel: string;
   data: unknown;
   change?: Change;
@@ -106,17 +106,18 @@ export class Outbox implements LaneOwner {
     return refusal;
   }
 
-  add(channel: string, data: unknown, change?: Change): Promise<Receipt> {
+  add(channel: string, data: unknown, change?: Change, options?: MessageOptions): Promise<Receipt> {
     this.#takeOver();
     const count = [...this.#lanes.values()].reduce((sum, lane) => sum + lane.entries.length, 1);
     if (count > PENDING_MAX) {
       throw new SkeinError(ErrorCode.limitExceeded, `unanswered messages: ${count} (expected: at most ${PENDING_MAX})`);
     }
-    return this.#lane(channel, change?.kind !== 'read').add(data, change);
+    return this.#lane(channel, change?.kind !== 'read').add(data, change, options);
   }
 
   pending(): PendingMessage[] {
-    return this.#entries().map(({ message: { channel, data, change }, receipt }) => ({
+    return this.#entries().map(({ message: { channel, data, change, options }, receipt }) => ({
+      ...copyOptions(options),
       channel,
       data: data === undefined ? data : JSON.parse(JSON.stringify(data)) as unknown,
       change: change && { ...change, ...(change.room && { room: copyData(change.room) as RoomChange }) },

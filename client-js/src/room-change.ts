@@ -4,13 +4,13 @@ import { check } from './errors.js';
 export type RoomRole = 'member' | 'moderator' | 'owner';
 
 export type RoomAction =
-  | 'create' | 'update' | 'open_direct' | 'join' | 'leave' | 'mark_unread'
-  | 'add' | 'remove' | 'set_role' | 'mute' | 'ban' | 'unban' | 'forget';
+  | 'create' | 'update' | 'delete' | 'pin' | 'unpin' | 'open_direct' | 'join' | 'leave' | 'mark_unread' | 'prefer'
+  | 'add' | 'remove' | 'set_role' | 'hand_over' | 'mute' | 'ban' | 'unban' | 'forget';
 
 /** What to do to a room or to one of its participants, in a namespace with participants. */
 export interface RoomChange {
   action: RoomAction;
-  /** Whom it concerns. Not with `create`, `update`, `join`, `leave` and `mark_unread`, which concern the author. */
+  /** Whom it concerns. Not with an action on the room itself, or one that concerns its author. */
   user?: string;
   /** With `set_role`, and optionally with `add`. */
   role?: RoomRole;
@@ -22,14 +22,29 @@ export interface RoomChange {
   hideHistory?: boolean;
   /** With `create` and `update`: a JSON value of at most 2 KiB. */
   description?: unknown;
+  /** With `create` and `update`: the least time between two messages of a member, at most 6 hours. */
+  slowModeMs?: number;
+  /** With `create` and `update`: members may only read and react. */
+  moderatorsOnly?: boolean;
+  /** With `update`: rejects with `versionConflict` unless the room has this version. */
+  expectedVersion?: number;
+  /** With `pin` and `unpin`: the serial of the message. */
+  message?: number;
+  /** With `leave`: no other user may add the author again. */
+  stayOut?: boolean;
+  /** With `prefer`: the room comes before the others in the author's list. */
+  favorite?: boolean;
+  /** With `prefer`: only the room's mentions count towards the author's totals. */
+  silenced?: boolean;
 }
 
-export interface WireRoomChange extends Omit<RoomChange, 'muteMs' | 'hideHistory'> {
-  mute_ms?: number;
-  hide_history?: boolean;
-}
+/** The same with the gateway's names. */
+export type WireRoomChange = Pick<RoomChange, 'action'>;
 
-const FIELDS = ['action', 'user', 'role', 'muteMs', 'open', 'hideHistory', 'description'];
+const FIELDS = [
+  'action', 'user', 'role', 'muteMs', 'open', 'hideHistory', 'description', 'slowModeMs', 'moderatorsOnly',
+  'expectedVersion', 'message', 'stayOut', 'favorite', 'silenced',
+];
 
 /** A misspelt field is refused, because it might be meant to hide something. The gateway checks the values. */
 export function checkRoomChange(change: RoomChange | undefined): asserts change is RoomChange {
@@ -39,10 +54,15 @@ export function checkRoomChange(change: RoomChange | undefined): asserts change 
   check(change.action !== 'mute' || Number.isSafeInteger(change.muteMs), 'muteMs', change.muteMs, 'an integer');
 }
 
-export function toWireRoomChange({ muteMs, hideHistory, ...rest }: RoomChange): WireRoomChange {
-  return { ...rest, mute_ms: muteMs, hide_history: hideHistory };
+export function toWireRoomChange(change: RoomChange): WireRoomChange {
+  return renamed(change, (name) => name.replace(/[A-Z]/g, (capital) => `_${capital.toLowerCase()}`));
 }
 
-export function toRoomChange({ mute_ms: muteMs = 0, hide_history: hideHistory, ...rest }: WireRoomChange): RoomChange {
-  return { ...rest, ...(rest.action === 'mute' && { muteMs }), ...(hideHistory !== undefined && { hideHistory }) };
+export function toRoomChange(wire: WireRoomChange): RoomChange {
+  const change = renamed(wire, (name) => name.replace(/_[a-z]/g, (pair) => pair.slice(1).toUpperCase()));
+  return wire.action === 'mute' ? { muteMs: 0, ...change } : change;
+}
+
+function renamed(change: WireRoomChange, rename: (name: string) => string): WireRoomChange {
+  return Object.fromEntries(Object.entries(change).map(([name, value]) => [rename(name), value])) as WireRoomChange;
 }

@@ -11,7 +11,7 @@ export interface RoomEvent extends RoomChange {
 }
 
 export interface RoomEvents {
-  /** Oldest first. `create` and `update` can overtake other changes. */
+  /** Oldest first. Changes of the room itself can overtake those of participants. */
   events: RoomEvent[];
   /** There may have been others, as in a busy room or around a connect. Read again what depends on them. */
   incomplete: boolean;
@@ -31,7 +31,7 @@ export class RoomEventFilter {
 
   received({ serial, author, change }: Message): void {
     if (change?.room) {
-      const isNeverSummarised = change.room.action === 'create' || change.room.action === 'update';
+      const isNeverSummarised = ['create', 'update', 'delete', 'pin', 'unpin'].includes(change.room.action);
       this.#through = isNeverSummarised ? this.#through : Math.max(this.#through, serial);
       notify(this.listener, { events: [{ ...change.room, serial, author: author?.user }], incomplete: false });
     }

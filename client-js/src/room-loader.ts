@@ -1,6 +1,6 @@
 import { Semaphore } from './async.js';
-import type { FoldedPage } from './changes.js';
-import type { HistoryOptions } from './client.js';
+import type { FoldedPage, Place } from './changes.js';
+import type { FoldedOptions, HistoryOptions } from './client.js';
 import type { OutlinePage } from './summary.js';
 import { Transcript } from './transcript.js';
 
@@ -9,7 +9,7 @@ const OUTLINE_LIMITS = [64, 300];
 const LIMIT_DEFAULT = 50;
 
 export interface RoomReads<T> {
-  page(options: HistoryOptions): Promise<FoldedPage<T>>;
+  page(options: FoldedOptions): Promise<FoldedPage<T>>;
   outline(options: HistoryOptions): Promise<OutlinePage>;
 }
 
@@ -18,8 +18,10 @@ type Update<T> = (transcript: Transcript<T>) => void;
 /** Reads pages into a room's transcript, one at a time, and repeats the live updates that a page may lack. */
 export class RoomLoader<T> {
   transcript?: Transcript<T>;
-  /** Of the newest page. */
+  /** Of the first page. */
   epoch?: string;
+  /** The message that the first page was read around. */
+  anchor?: number;
   /** What has arrived since a page was requested. */
   #arrived?: Update<T>[];
   /** By how many messages older pages have widened the window. */
@@ -28,7 +30,7 @@ export class RoomLoader<T> {
 
   constructor(
     private readonly reads: RoomReads<T>,
-    private readonly options: { user: string; limit?: number; messagesMax?: number },
+    private readonly options: { user: string; limit?: number; messagesMax?: number; thread?: number },
   ) {}
 
   /** Applying the update twice must have no further effect. */
@@ -41,12 +43,13 @@ export class RoomLoader<T> {
   }
 
   /** Replaces the transcript, and returns the page that it begins with. */
-  loadNewest(consistent: boolean): Promise<FoldedPage<T>> {
-    const { user, limit } = this.options;
+  load(place: Place, consistent: boolean): Promise<FoldedPage<T>> {
+    const { user, limit, thread } = this.options;
     return this.#exclusively(async () => {
-      const page = await this.#read(this.reads.page({ limit, consistent }), (newest) => {
-        this.transcript = new Transcript(user, newest);
-        this.epoch = newest.position.epoch;
+      const page = await this.#read(this.reads.page({ ...place, limit, consistent }), (first) => {
+        this.transcript = new Transcript(user, first, thread);
+        this.epoch = first.position.epoch;
+        this.anchor = first.anchor;
         this.#older = 0;
       });
       if (page.messages.length === 0) {
@@ -59,6 +62,16 @@ export class RoomLoader<T> {
 
   loadOlder(consistent: boolean): Promise<void> {
     return this.#exclusively(() => this.#prepend(consistent));
+  }
+
+  /** As with older pages, it continues until it has found a message. */
+  loadNewer(consistent: boolean): Promise<void> {
+    return this.#exclusively(async () => {
+      for (let found = 0; found === 0 && this.transcript?.after !== undefined;) {
+        const request = this.reads.page({ limit: this.options.limit, after: this.transcript.after, consistent });
+        found = (await this.#read(request, (page) => this.transcript?.append(page))).messages.length;
+      }
+    });
   }
 
   /** Whether removals have left less than half of a page, although there are older messages. */
@@ -84,7 +97,8 @@ export class RoomLoader<T> {
   refresh(isCurrent: (epoch?: string) => boolean): Promise<void> {
     return this.#exclusively(async () => {
       const { transcript } = this;
-      for (let before: number | undefined = Infinity; transcript && before && before > transcript.oldest;) {
+      let before: number | undefined = (transcript?.after ?? Infinity) + 1;
+      while (transcript && before && before > transcript.oldest) {
         const limit = OUTLINE_LIMITS.find((size) => size >= transcript.size) ?? Math.max(...OUTLINE_LIMITS);
         const asked: number | undefined = before === Infinity ? undefined : before;
         let differing: number[] = [];

@@ -26,8 +26,20 @@ export interface RoomDetails<D = unknown> {
   hideHistory: boolean;
   /** A conversation of two users. */
   direct: boolean;
-  /** In a direct conversation: the other user, unless they have left. */
+  /** In a direct conversation: the other user, unless they were erased. */
   directWith?: string;
+  /** In a direct conversation: the other user has blocked this one. */
+  blocked: boolean;
+  /** In a direct conversation: this user has blocked the other. */
+  blocking: boolean;
+  /** The least time between two messages of a member, apart from the namespace's. */
+  slowModeMs: number;
+  /** Members may only read and react. */
+  moderatorsOnly: boolean;
+  /** Changes whenever a setting or the description does. */
+  version: number;
+  /** The serials of the pinned messages, ascending. Only `describe` has them. */
+  pins: number[];
   /** Users can write it, so do not rely on its shape unless a publish hook checks that. */
   description?: D;
   /** How many there are. */
@@ -52,10 +64,36 @@ export interface ListedRoom<T = unknown, D = unknown> extends RoomDetails<D> {
   moreUnread: boolean;
   /** Set by `mark_unread`, until the user's next read marker. */
   markedUnread: boolean;
+  /** Unread messages and replies that mention the user or everybody; exact up to 1,000. */
+  mentions: number;
+  /** The oldest of them. Pass it to `openRoom`. */
+  firstMention?: { around: number; thread?: number };
+  favorite: boolean;
+  silenced: boolean;
+}
+
+export interface DirectoryPage<D = unknown> {
+  /** By name. */
+  rooms: Omit<RoomDetails<D>, 'position'>[];
+  /** Pass it as `after` for the next page; absent on the last. */
+  next?: string;
+}
+
+/** What a user has not read in all their rooms. */
+export interface Totals {
+  /** Messages in the rooms that are not silenced. */
+  unread: number;
+  mentions: number;
+  /** Rooms that add to either, or are marked as unread. */
+  rooms: number;
+  /** A room has more unread messages than a list counts. */
+  moreUnread: boolean;
+  /** A shard was unavailable, so rooms may be missing. */
+  partial: boolean;
 }
 
 export interface RoomPage<T = unknown, D = unknown> {
-  /** Latest activity first. */
+  /** Favorites first, then by latest activity. */
   rooms: ListedRoom<T, D>[];
   /** Pass it as `after` for the next page; absent on the last. */
   next?: string;
@@ -85,9 +123,13 @@ interface WireParticipant extends Pick<Participant, 'user' | 'role'> {
 }
 
 export interface WireRoom extends WirePosition {
-  room: Partial<Pick<RoomDetails, 'open' | 'direct' | 'description' | 'participants'>>
-    & { channel: string; hide_history?: boolean; direct_with?: string; own?: WireParticipant };
+  room: Partial<Pick<RoomDetails, 'open' | 'direct' | 'description' | 'participants' | 'version' | 'pins'>>
+    & Partial<Pick<RoomDetails, 'blocked' | 'blocking'>>
+    & { channel: string; hide_history?: boolean; direct_with?: string; own?: WireParticipant }
+    & { slow_mode_ms?: number; moderators_only?: boolean };
 }
+
+export type WireTotals = Partial<Omit<Totals, 'moreUnread'> & { more_unread: boolean }>;
 
 interface WireListedRoom extends WireRoom {
   activity?: number;
@@ -96,6 +138,11 @@ interface WireListedRoom extends WireRoom {
   unread?: number;
   more_unread?: boolean;
   marked_unread?: boolean;
+  mentions?: number;
+  first_mention?: number;
+  first_mention_thread?: number;
+  favorite?: boolean;
+  silenced?: boolean;
 }
 
 export interface WireRoomPage {
@@ -111,9 +158,11 @@ export interface WireParticipantPage extends WirePosition {
 
 export function toRoomDetails<D>(wire: WireRoom): RoomDetails<D> {
   const { channel, open = false, hide_history: hideHistory = false, direct = false, participants = 0 } = wire.room;
-  const { direct_with: directWith, description, own } = wire.room;
+  const { direct_with: directWith, description, own, blocked = false, blocking = false } = wire.room;
+  const { slow_mode_ms: slowModeMs = 0, moderators_only: moderatorsOnly = false, version = 0, pins = [] } = wire.room;
   return {
-    channel, open, hideHistory, direct, directWith, participants,
+    channel, open, hideHistory, direct, directWith, participants, blocked, blocking, slowModeMs, moderatorsOnly,
+    version, pins,
     description: description as D,
     own: own && toParticipant(own),
     position: toPosition(wire),
@@ -122,6 +171,11 @@ export function toRoomDetails<D>(wire: WireRoom): RoomDetails<D> {
 
 export function toRoomPage<T, D>({ rooms = [], next, partial = false }: WireRoomPage): RoomPage<T, D> {
   return { rooms: rooms.map(toListedRoom<T, D>), next, partial };
+}
+
+export function toTotals(wire: WireTotals): Totals {
+  const { unread = 0, mentions = 0, rooms = 0, more_unread: moreUnread = false, partial = false } = wire;
+  return { unread, mentions, rooms, moreUnread, partial };
 }
 
 export function toParticipantPage({ participants = [], next, ...end }: WireParticipantPage): ParticipantPage {
@@ -137,6 +191,10 @@ function toListedRoom<T, D>(wire: WireListedRoom): ListedRoom<T, D> {
     unread: wire.unread ?? 0,
     moreUnread: wire.more_unread ?? false,
     markedUnread: wire.marked_unread ?? false,
+    mentions: wire.mentions ?? 0,
+    firstMention: wire.first_mention ? { around: wire.first_mention, thread: wire.first_mention_thread } : undefined,
+    favorite: wire.favorite ?? false,
+    silenced: wire.silenced ?? false,
   };
 }
 

@@ -49,5 +49,5 @@ export class RoomTable {
 /** The server's order. */
 function compare(one: ListedRoom, other: ListedRoom): number {
   const byName = Number(one.channel > other.channel) - Number(one.channel < other.channel);
-  return other.activity.getTime() - one.activity.getTime() || byName;
+  return Number(other.favorite) - Number(one.favorite) || other.activity.getTime() - one.activity.getTime() || byName;
 }

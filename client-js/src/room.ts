@@ -1,8 +1,8 @@
 import { backoffMs, Deferred, sleep, Timer } from './async.js';
-import type { Change, FoldedMessage } from './changes.js';
+import type { Change, FoldedMessage, Place } from './changes.js';
 import type { Skein } from './client.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
-import type { Message, Position, Receipt } from './messages.js';
+import type { Mentions, Message, Position, Receipt } from './messages.js';
 import { RoomEventFilter, type RoomEvents } from './room-events.js';
 import { RoomLoader, type RoomReads } from './room-loader.js';
 import type { SubscribeOptions, Subscription } from './subscription.js';
@@ -16,9 +16,11 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The server may store such a reaction in another spelling, with or without U+FE0F. */
 const MAY_BE_NORMALIZED = /\uFE0F|\u20E3|(?!\p{Emoji_Presentation})\p{Extended_Pictographic}/u;
 
-export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onError' | 'onJoin' | 'onLeave'> {
+export interface RoomOptions<T> extends Place, Pick<SubscribeOptions, 'token' | 'onError' | 'onJoin' | 'onLeave'> {
   /** The signed-in user, to recognise their reactions and read marker from any device. */
   user: string;
+  /** Opens the replies to the message with this serial, and sends there. */
+  thread?: number;
   /** Messages of a page, 1 to 300; 50. */
   limit?: number;
   /** Keeps so many messages, plus as many as `loadOlder` has added. Newer ones push out the oldest. By default, all. */
@@ -57,6 +59,8 @@ export class Room<T = unknown> {
   /** The subscription has skipped messages, so the transcript waits for a new page. */
   #resets = 0;
   #outdated = false;
+  /** A page does not tell whether the user has marked the room as unread. */
+  #mayBeMarked = true;
   #refreshing = false;
   /** What the application has seen. Undefined while the room is opening. */
   #shown?: { transcript?: Transcript<T>; revision?: number; size: number };
@@ -74,7 +78,10 @@ export class Room<T = unknown> {
     reads: RoomReads<T>,
   ) {
     this.#loader = new RoomLoader(reads, options);
-    this.#events = new RoomEventFilter(options.onRoomChange);
+    this.#events = new RoomEventFilter((update) => {
+      this.#mayBeMarked ||= update.events.some(({ action }) => action === 'mark_unread');
+      options.onRoomChange?.(update);
+    });
   }
 
   /** See {@link Skein.openRoom}. */
@@ -112,18 +119,42 @@ export class Room<T = unknown> {
     return this.#loader.transcript?.before !== undefined;
   }
 
+  /** Until `loadNewer` has reached the end, new messages are not added. Those that it has stay up to date. */
+  get hasNewer(): boolean {
+    return this.#loader.transcript?.after !== undefined;
+  }
+
+  /** The serial of the message that `around`, `at` or `firstUnread` has found. */
+  get anchor(): number | undefined {
+    return this.#loader.anchor;
+  }
+
+  /** Replaces the messages by the page at another place; by default, the newest. */
+  async jump(place: Place = {}): Promise<void> {
+    await this.#loader.load(placeOf(place), this.#resets > 0);
+    this.#updated();
+  }
+
+  /** Adds the page after the newest message, if there is one. */
+  async loadNewer(): Promise<void> {
+    await this.#loader.loadNewer(this.#resets > 0);
+    this.#updated();
+  }
+
   /** Adds the page before the oldest message, if there is one. */
   async loadOlder(): Promise<void> {
     await this.#loader.loadOlder(this.#resets > 0);
     this.#updated();
   }
 
-  send(data: T): Promise<Receipt> {
-    return this.skein.publish(this.channel, data);
+  send(data: T, mentions?: Mentions): Promise<Receipt> {
+    return this.skein.publish(this.channel, data, { thread: this.options.thread, ...mentions });
   }
 
-  edit(target: number, data: T, options?: EditOptions): Promise<Receipt> {
-    return this.#change({ ...options, kind: 'edit', target }, data);
+  /** The edit replaces the message's mentions. */
+  edit(target: number, data: T, options: EditOptions & Mentions = {}): Promise<Receipt> {
+    const { mentions, mentionsEverybody, ...rest } = options;
+    return this.#change({ ...rest, kind: 'edit', target }, data, { mentions, mentionsEverybody });
   }
 
   append(target: number, data: T, options?: EditOptions): Promise<Receipt> {
@@ -143,10 +174,15 @@ export class Room<T = unknown> {
     return this.#change({ ...options, kind: 'unreact', target, reaction });
   }
 
-  /** Marks a message and all before it as read; by default the last. It waits out a marker interval. */
+  /**
+   * Marks a message and all before it as read; by default the last. A room and its threads share one marker. It waits
+   * out a marker interval.
+   */
   async markRead(target = this.messages.at(-1)?.serial ?? 0): Promise<void> {
-    if (target > this.read) {
-      await this.#change({ kind: 'read', target });
+    const clears = this.#mayBeMarked && this.read > 0;
+    if (target > this.read || clears) {
+      this.#mayBeMarked = false;
+      await this.#change({ kind: 'read', target: Math.max(target, this.read) });
     }
   }
 
@@ -162,7 +198,7 @@ export class Room<T = unknown> {
   async #open(): Promise<void> {
     if (!this.options.token) {
       try {
-        this.#subscribe((await this.#loader.loadNewest(false)).position);
+        this.#subscribe((await this.#loader.load(placeOf(this.options), false)).position);
         return;
       } catch (failure) {
         if (toError(failure).code !== ErrorCode.permissionDenied) {
@@ -171,7 +207,7 @@ export class Room<T = unknown> {
       }
     }
     await this.#subscribe().started;
-    await this.#loader.loadNewest(false);
+    await this.#loader.load(placeOf(this.options), false);
   }
 
   #subscribe(after?: Position): Subscription {
@@ -205,7 +241,8 @@ export class Room<T = unknown> {
     this.#resets++;
     this.#events.startAfter(serial);
     this.#events.summarised({ outdated: true });
-    const error = await this.#retry(() => this.#loader.loadNewest(true));
+    const around = this.hasNewer ? this.messages[this.messages.length >> 1]?.serial : undefined;
+    const error = await this.#retry(() => this.#loader.load({ around }, true));
     if (error && !this.#closed) {
       this.close();
       notify(error.code === ErrorCode.closed ? undefined : this.options.onError, error);
@@ -297,15 +334,19 @@ export class Room<T = unknown> {
   }
 
   /** A subscription that resumes in a new epoch has proved that its messages are part of it. */
-  async #change(change: Change, data?: T): Promise<Receipt> {
+  async #change(change: Change, data?: T, mentions?: Mentions): Promise<Receipt> {
     const epoch = (this.#resets === 0 ? this.#subscription?.position?.epoch : undefined) ?? this.#loader.epoch;
-    const receipt = await this.skein.change(this.channel, { ...change, epoch }, data);
+    const receipt = await this.skein.change(this.channel, { ...change, epoch }, data, mentions);
     if (receipt.epoch === epoch && !MAY_BE_NORMALIZED.test(change.reaction ?? '')) {
       // The user sees their own reaction without waiting for the next summary.
       this.#update((transcript) => transcript.applyOwn({ ...change, offset: receipt.serial }));
     }
     return receipt;
   }
+}
+
+function placeOf({ around, at, firstUnread }: Place): Place {
+  return { around, at, firstUnread };
 }
 
 function closedError(): SkeinError {

@@ -2,8 +2,8 @@ import type { Change } from './changes.js';
 import { type Position, ROOM_KIND } from './messages.js';
 import type { RoomChange } from './room-change.js';
 import {
-  type ParticipantPage, type ReactionPage, type RoomDetails, type RoomPage, toParticipantPage, toRoomDetails,
-  toRoomPage, type WireRoom,
+  type DirectoryPage, type ParticipantPage, type ReactionPage, type RoomDetails, type RoomPage, toParticipantPage,
+  toRoomDetails, toRoomPage, type Totals, toTotals, type WireRoom,
 } from './room-pages.js';
 
 export interface PageOptions<After = string> {
@@ -25,6 +25,13 @@ export interface ListOptions extends PageOptions {
   consistent?: boolean;
 }
 
+export interface DirectoryOptions extends PageOptions {
+  /** Only rooms whose name, without the namespace, begins with this. */
+  prefix?: string;
+  /** Also private rooms and direct conversations. Only for a backend. */
+  all?: boolean;
+}
+
 /** How a client or a backend reaches the gateway. */
 export interface RoomCalls<R> {
   /** The user in whose name a backend reads. */
@@ -44,10 +51,18 @@ export class Rooms<R extends Position = Position> {
 
   /** Opens the user's conversation with another, and resolves to its channel. Both always get the same one. */
   async openDirect(namespace: string, otherUser: string): Promise<string> {
-    const request = { namespace, direct_with: otherUser, user: this.calls.user };
-    const { channel } = (await this.calls.read<WireRoom>('room', request)).room;
+    const channel = await this.#directChannel(namespace, otherUser);
     await this.change(channel, { action: 'open_direct', user: otherUser });
     return channel;
+  }
+
+  /** Keeps another user from writing to this one directly, and from adding them to rooms. Both keep their history. */
+  async block(namespace: string, otherUser: string): Promise<R> {
+    return this.change(await this.#directChannel(namespace, otherUser), { action: 'ban', user: otherUser });
+  }
+
+  async unblock(namespace: string, otherUser: string): Promise<R> {
+    return this.change(await this.#directChannel(namespace, otherUser), { action: 'unban', user: otherUser });
   }
 
   /** Rejects with `notParticipant` if the room does not exist, or is private and the user is not in it. */
@@ -74,5 +89,29 @@ export class Rooms<R extends Position = Position> {
   /** A page of the user's rooms, by latest activity. */
   async list<T = unknown, D = unknown>(namespace: string, options: ListOptions = {}): Promise<RoomPage<T, D>> {
     return toRoomPage(await this.calls.read('rooms', { ...options, namespace, user: this.calls.user }));
+  }
+
+  /** A page of a namespace's open rooms. */
+  async directory<D = unknown>(namespace: string, options: DirectoryOptions = {}): Promise<DirectoryPage<D>> {
+    const request = { ...options, namespace, user: this.calls.user };
+    const page = await this.calls.read<{ rooms?: WireRoom['room'][]; next?: string }>('directory', request);
+    return { rooms: (page.rooms ?? []).map((room) => toRoomDetails<D>({ room })), next: page.next };
+  }
+
+  /** What the user has not read in all their rooms, for a badge. */
+  async totals(namespace: string): Promise<Totals> {
+    return toTotals(await this.calls.read('totals', { namespace, user: this.calls.user }));
+  }
+
+  /** Moves the user's marker to the end of each room that has something unread. Resolves to how many those were. */
+  async markAllRead(namespace: string): Promise<number> {
+    const request = { namespace, user: this.calls.user };
+    const { rooms = 0, more } = await this.calls.read<{ rooms?: number; more?: boolean }>('mark_all_read', request);
+    return more ? rooms + (await this.markAllRead(namespace)) : rooms;
+  }
+
+  async #directChannel(namespace: string, otherUser: string): Promise<string> {
+    const request = { namespace, direct_with: otherUser, user: this.calls.user };
+    return (await this.calls.read<WireRoom>('room', request)).room.channel;
   }
 }

@@ -1,10 +1,11 @@
 // Summaries and outlines in the gateway's JSON, which leaves out zero and empty fields.
+import type { WireReplies } from './changes.js';
 import type { WirePosition } from './messages.js';
 import type { WireRoomChange } from './room-change.js';
 import type { SubscribeOptions } from './subscription.js';
 
 /** A folded message without what its author wrote. */
-export interface Outline {
+export interface Outline extends WireReplies {
   offset: number;
   version?: number;
   edit_offset?: number;

@@ -1,4 +1,4 @@
-import type { FoldedMessage, FoldedPage, Reaction } from './changes.js';
+import { type FoldedMessage, type FoldedPage, type Reaction, type Replies, toReplies } from './changes.js';
 import type { Message } from './messages.js';
 import { Reactions } from './reactions.js';
 import type { Outline, OutlinePage, OwnChange, Summary } from './summary.js';
@@ -9,6 +9,8 @@ interface Row<T> {
   through: number;
   /** The position of the page or outline that its reactions began with. */
   reacted: number;
+  /** Its thread reflects the replies up to this serial. */
+  replied: number;
   /** Absent until one has changed since then. */
   reactions?: Reactions;
 }
@@ -19,6 +21,8 @@ export class Transcript<T> {
   read = 0;
   /** Asks for the next older page; undefined at the beginning of the channel. */
   before: number | undefined;
+  /** Asks for the next newer page. Undefined at the end of the channel, where live messages are added. */
+  after: number | undefined;
   /** The last serial that it has seen. */
   end: number;
   #rows = new Map<number, Row<T>>();
@@ -28,9 +32,11 @@ export class Transcript<T> {
   #soonestExpiry = Infinity;
   #revision = 0;
 
-  constructor(private readonly user: string, newest: FoldedPage<T>) {
-    this.end = newest.position.serial;
-    this.prepend(newest);
+  /** @param thread the serial of the message whose replies it holds */
+  constructor(private readonly user: string, first: FoldedPage<T>, private readonly thread?: number) {
+    this.end = first.position.serial;
+    this.after = first.after;
+    this.prepend(first);
   }
 
   /** Oldest first. The array and a changed message are replaced, never modified. It is built only when it is read. */
@@ -65,6 +71,15 @@ export class Transcript<T> {
     this.#markRead(read);
   }
 
+  /** The live messages that were passed over, and that follow the last page, must then be applied again. */
+  append({ messages, position, after, read }: FoldedPage<T>): void {
+    messages.forEach((message) => this.#rows.set(message.serial, this.#row(message, position.serial)));
+    this.#changed();
+    this.after = after;
+    this.end = position.serial;
+    this.#markRead(read);
+  }
+
   /** Forgets the oldest messages beyond a count. They become an older page. */
   trim(countMax: number): void {
     for (const serial of this.#rows.size > countMax ? this.#rows.keys() : []) {
@@ -81,7 +96,9 @@ export class Transcript<T> {
     const { end } = this;
     this.end = Math.max(end, serial);
     if (!change) {
-      if (serial > end) {
+      if (event.thread !== this.thread) {
+        this.#countReply(event);
+      } else if (serial > end && this.after === undefined) {
         const message = { ...event, appends: [], version: serial, edited: undefined, reactions: [] };
         this.#rows.set(serial, this.#row(message, serial));
         this.#changed();
@@ -140,6 +157,7 @@ export class Transcript<T> {
         return false;
       }
       Object.assign(row, { reacted: position, reactions: undefined });
+      this.#setReplies(row, toReplies(outline), position);
       this.#setReactions(row, new Reactions(reactionsOf(outline), position).list);
       this.#expireIn(serial, outline.expires_in_ms);
       const { version = serial, appends = 0, edit_offset: edit } = outline;
@@ -193,7 +211,23 @@ export class Transcript<T> {
 
   #row(message: FoldedMessage<T>, position: number): Row<T> {
     this.#expireIn(message.serial, message.expiresInMs);
-    return { message, through: position, reacted: position };
+    return { message, through: position, reacted: position, replied: position };
+  }
+
+  #countReply({ thread = 0, serial, time }: Message<T>): void {
+    const row = this.#rows.get(thread);
+    if (row && serial > row.replied) {
+      this.#setReplies(row, { count: (row.message.replies?.count ?? 0) + 1, last: serial, lastTime: time }, serial);
+    }
+  }
+
+  #setReplies(row: Row<T>, replies: Replies | undefined, through: number): void {
+    const { replies: shown, ...rest } = row.message;
+    row.replied = through;
+    if (shown?.count !== replies?.count || shown?.last !== replies?.last) {
+      row.message = { ...rest, ...(replies && { replies }) };
+      this.#changed();
+    }
   }
 
   #expireIn(serial: number, ms: number | undefined): void {
@@ -251,7 +285,11 @@ function revised<T>(message: FoldedMessage<T>, event: Message<T>): FoldedMessage
   const user = event.author?.user ?? '';
   if (event.change?.kind === 'edit') {
     const text = { data, base64, appends: [], version, edited, editSerial: version };
-    return { ...message, ...text, editor: user, keptTags, tags: { ...keptTags, ...tags } };
+    const result = { ...message, ...text, editor: user, keptTags, tags: { ...keptTags, ...tags } };
+    delete result.mentions;
+    delete result.mentionsEverybody;
+    const { mentions, mentionsEverybody } = event;
+    return { ...result, ...(mentions && { mentions }), ...(mentionsEverybody && { mentionsEverybody }) };
   }
   return {
     ...message,

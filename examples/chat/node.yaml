@@ -3,7 +3,7 @@ access:
   tokens: {secret: '${SKEIN_TOKEN_SECRET}', audience: skein}
   apiKeys:
     - {name: operator, key: '${SKEIN_OPERATOR_KEY}', clientPort: true}
-    - {name: backend, key: '${SKEIN_API_KEY}', allow: ['publish=chat:*']}
+    - {name: backend, key: '${SKEIN_API_KEY}', allow: ['publish,history=chat:*']}
 edge:
   hooks:
     - {event: publish, endpoint: 'http://127.0.0.1:${PORT}/hooks/publish', channels: 'chat:*'}

@@ -6,11 +6,14 @@ import type { Room, RoomOptions } from '../room.js';
 import { type Open, useResource, useStable } from './resource.js';
 
 export interface RoomState<T = unknown> {
-  /** For sending and for `loadOlder`. Absent while it is opening, and after an error. */
+  /** For sending and for loading pages. Absent while it is opening, and after an error. */
   room?: Room<T>;
   messages: readonly FoldedMessage<T>[];
   read: number;
   hasOlder: boolean;
+  hasNewer: boolean;
+  /** The serial of the message that `around`, `at` or `firstUnread` has found. */
+  anchor?: number;
   loading: boolean;
   /** Why it did not open, or has ended. After the user's removal, its code is `notParticipant`. */
   error?: SkeinError;
@@ -21,9 +24,9 @@ export interface RoomState<T = unknown> {
 type Loaded<T> = Omit<RoomState<T>, 'reopen'>;
 
 const RETRY_MS = 1_000;
-const OPENING = { messages: [], read: 0, hasOlder: false, loading: true };
+const OPENING = { messages: [], read: 0, hasOlder: false, hasNewer: false, loading: true };
 
-/** Keeps a room open while the component is mounted. It waits for the client, the channel and a connection. */
+/** Keeps a room or a thread open while the component is mounted. It waits for client, channel and connection. */
 export function useRoom<T = unknown>(
   client: Skein | undefined,
   channel: string | undefined,
@@ -32,7 +35,8 @@ export function useRoom<T = unknown>(
   const stable = useStable(options);
   const [attempt, reopen] = useReducer((count: number) => count + 1, 0);
   const open = useCallback<Open<Loaded<T>>>((report, signal) => {
-    const onUpdate = ({ messages, read, hasOlder }: Room<T>) => report({ messages, read, hasOlder });
+    const onUpdate = ({ messages, read, hasOlder, hasNewer, anchor }: Room<T>) =>
+      report({ messages, read, hasOlder, hasNewer, anchor });
     const onError = (failure: unknown) => report({ room: undefined, loading: false, error: toError(failure) });
     const start = () => {
       if (channel !== undefined && !signal.aborted) {

@@ -1,10 +1,12 @@
 import { backoffMs, randomId, sleep } from '../async.js';
 import {
-  type Change, copyChange, type FoldedPage, toFoldedPage, toUnread, toWireChange, type Unread, type WireFoldedPage,
-  type WireUnread,
+  type Change, copyChange, type FoldedPage, type FoldedQuery, toFoldedPage, toUnread, toWireChange, toWireQuery,
+  type Unread, type WireFoldedPage, type WireUnread,
 } from '../changes.js';
 import { check, ErrorCode, SkeinError, toError } from '../errors.js';
-import { type Page, type Position, toPage, toPosition, type WirePage, type WirePosition } from '../messages.js';
+import {
+  type MessageOptions, type Page, type Position, toPage, toPosition, toWireOptions, type WirePage, type WirePosition,
+} from '../messages.js';
 import { ApiRooms } from './rooms.js';
 
 /** A gateway gives up on a publish after 4.5 s. */
@@ -20,7 +22,7 @@ export interface ApiOptions {
   timeoutMs?: number;
 }
 
-export interface PublishOptions {
+export interface PublishOptions extends MessageOptions {
   /** Deduplicates calls; random by default, which covers this call's own retries. */
   id?: string;
   key?: string;
@@ -28,7 +30,11 @@ export interface PublishOptions {
   ttlMs?: number;
   /** The author, in a namespace with changes. */
   user?: string;
+  /** Imports it with this time, which must not precede the channel's newest message. Needs the permission `import`. */
+  time?: Date;
 }
+
+export type ChangeOptions = { data?: unknown } & Omit<PublishOptions, 'key' | 'ttlMs' | 'thread'>;
 
 /** How far the erasure of a user is. */
 export interface UserErasure {
@@ -66,27 +72,21 @@ export class SkeinApi {
   }
 
   async publish(channel: string, data: unknown, options: PublishOptions = {}): Promise<Position> {
-    const { id, key, tags, ttlMs, user } = options;
-    const request = { channel, data, idempotency_key: id ?? randomId(), key, tags, ttl_ms: ttlMs, user };
-    return toPosition(await this.#retried<WirePosition>('publish', request));
+    const { key, ttlMs } = options;
+    return this.#publish({ channel, data, key, ttl_ms: ttlMs }, options);
   }
 
   /** Changes an earlier message, in a user's name or the service's own. Await each append before the next. */
-  async change(
-    channel: string,
-    change: Change,
-    { data, id = randomId(), user, tags }: { data?: unknown } & Pick<PublishOptions, 'id' | 'user' | 'tags'> = {},
-  ): Promise<Position> {
-    const request = { channel, change: toWireChange(copyChange(change)), data, idempotency_key: id, user, tags };
-    return toPosition(await this.#retried<WirePosition>('publish', request));
+  async change(channel: string, change: Change, options: ChangeOptions = {}): Promise<Position> {
+    return this.#publish({ channel, change: toWireChange(copyChange(change)), data: options.data }, options);
   }
 
   /** Messages with their changes applied, and a user's own reactions and read marker. */
   async foldedHistory<T = unknown>(
     channel: string,
-    options: { limit?: number; before?: number; user?: string } = {},
+    options: FoldedQuery & { user?: string } = {},
   ): Promise<FoldedPage<T>> {
-    return toFoldedPage(await this.#retried<WireFoldedPage>('folded_history', { ...options, channel }));
+    return toFoldedPage(await this.#retried<WireFoldedPage>('folded_history', { ...toWireQuery(options), channel }));
   }
 
   /** A user's unread counts in up to 1,000 channels. */
@@ -147,6 +147,13 @@ export class SkeinApi {
       }
       throw error;
     }
+  }
+
+  async #publish(message: object, options: PublishOptions): Promise<Position> {
+    const { id = randomId(), tags, user, time } = options;
+    check(time === undefined || (time instanceof Date && time.getTime() > 0), 'time', time, 'a Date after 1970');
+    const request = { ...message, idempotency_key: id, tags, user, time: time?.getTime(), ...toWireOptions(options) };
+    return toPosition(await this.#retried<WirePosition>('publish', request));
   }
 
   async #post(url: string, body: string, timeoutMs: number): Promise<unknown> {

@@ -1,11 +1,11 @@
-export type { Change, FoldedMessage, FoldedPage, Reaction, Unread } from '../changes.js';
+export type { Change, FoldedMessage, FoldedPage, FoldedQuery, Reaction, Replies, Unread } from '../changes.js';
 export { ErrorCode, SkeinError } from '../errors.js';
-export type { Author, Message, Page, Position } from '../messages.js';
+export type { Author, Mentions, Message, MessageOptions, Page, Position } from '../messages.js';
 export type { RoomAction, RoomChange, RoomRole } from '../room-change.js';
 export type {
-  ListedRoom, Participant, ParticipantPage, ReactionPage, RoomDetails, RoomPage,
+  DirectoryPage, ListedRoom, Participant, ParticipantPage, ReactionPage, RoomDetails, RoomPage, Totals,
 } from '../room-pages.js';
-export type { ListOptions, PageOptions, ParticipantOptions } from '../rooms.js';
+export type { DirectoryOptions, ListOptions, PageOptions, ParticipantOptions } from '../rooms.js';
 export { SkeinApi, type ApiOptions, type PublishOptions, type UserErasure } from './api.js';
 export type { ApiRooms } from './rooms.js';
 export { TokenSigner, type Permission, type SignerOptions } from './tokens.js';

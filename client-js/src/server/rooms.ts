@@ -21,7 +21,7 @@ export class ApiRooms extends Rooms {
   }
 
   /** With the `id` of an earlier call, it does not undo what has happened since. */
-  override change(channel: string, change: RoomChange, { id }: Pick<PublishOptions, 'id'> = {}): Promise<Position> {
-    return this.api.change(channel, { kind: ROOM_KIND, target: 0, room: change }, { id, user: this.user });
+  override change(channel: string, change: RoomChange, options?: Pick<PublishOptions, 'id' | 'time'>) {
+    return this.api.change(channel, { kind: ROOM_KIND, target: 0, room: change }, { ...options, user: this.user });
   }
 }

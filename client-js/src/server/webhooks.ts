@@ -1,6 +1,6 @@
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
 import { check, ErrorCode, SkeinError } from '../errors.js';
-import type { ChangeKind } from '../messages.js';
+import type { ChangeKind, MessageOptions } from '../messages.js';
 import { type RoomChange, toRoomChange } from '../room-change.js';
 
 interface WebhookItem {
@@ -10,10 +10,12 @@ interface WebhookItem {
   epochString: string;
 }
 
-export interface WebhookMessage extends WebhookItem {
+export interface WebhookMessage extends WebhookItem, MessageOptions {
   type: 'message';
   serial: number;
   time: string;
+  /** It was published with a time in the past, so it should notify nobody. */
+  imported?: boolean;
   /** The payload; null if it is not UTF-8. */
   text: string | null;
   base64?: string;

@@ -16,13 +16,13 @@ export function setChildren(parent, wanted, remove = (child) => child.remove()) 
   if (focused !== document.activeElement) focused.focus({ preventScroll: true });
 }
 
-export function showError({ message, outcomeUnknown }) {
-  const textContent = outcomeUnknown ? `This may or may not have been sent: ${message}` : message;
-  Object.assign(byId('error'), { textContent, hidden: false, onclick: hideError });
-}
-
-export function hideError() {
-  byId('error').hidden = true;
+/** Resolves to whether the user has confirmed. */
+export function confirmed(question) {
+  const dialog = byId('confirmation');
+  byId('doubt').textContent = question;
+  dialog.returnValue = '';
+  dialog.showModal();
+  return new Promise((resolve) => (dialog.onclose = () => resolve(dialog.returnValue === 'yes')));
 }
 
 /** Runs an action after a delay, once for all calls in between. */

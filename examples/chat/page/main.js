@@ -1,8 +1,11 @@
 // Signs in, connects, and shows the room that the address names.
 import { Skein } from '@skein/client';
-import { channelOf } from '../rules.js';
-import { byId, showError } from './dom.js';
-import { isAtEnd } from './messages.js';
+import { currentAddress } from './address.js';
+import { keepUnsent } from './composer.js';
+import { showDetails } from './details.js';
+import { byId } from './dom.js';
+import { draftOf } from './drafts.js';
+import { showError } from './errors.js';
 import { offerNewRooms } from './new-room.js';
 import { RoomView } from './room-view.js';
 import { post, signIn, signOut } from './session.js';
@@ -25,21 +28,25 @@ const skein = new Skein({
 let view;
 const sidebar = new Sidebar(skein, () => {
   // The user has been invited to the room on the screen, or has joined it.
-  if (view.isRefused && sidebar.find(view.channel)) select();
+  if (view.isRefused && sidebar.find(view.address.channel)?.own.joined > view.lastSerial) select();
 });
 
 function select() {
-  const channel = channelOf(new URLSearchParams(`room=${location.hash.slice(1)}`).get('room') || 'general');
+  const address = currentAddress();
   view?.close();
-  view = new RoomView(skein, channel, user);
-  sidebar.select(channel);
+  view = new RoomView(skein, address, user);
+  sidebar.select(address.channel);
 }
 
 byId('chat').hidden = false;
 byId('user').textContent = user;
 byId('older').onclick = () => view.loadOlder();
-byId('scroller').onscroll = ({ target }) => (target.scrollTop < 100 && !isAtEnd() ? view.loadOlder() : view.markRead());
-byId('details').onclick = ({ target }) => (target.ariaPressed = byId('chat').classList.toggle('details'));
+byId('scroller').onscroll = () => view.scrolled();
+byId('latest').onclick = () => view.showLatest();
+byId('details').onclick = ({ target }) => {
+  showDetails(target.ariaPressed !== 'true');
+  view.redraw();
+};
 byId('logout').onclick = () => {
   skein.close();
   signOut();
@@ -47,6 +54,10 @@ byId('logout').onclick = () => {
 addEventListener('hashchange', select);
 document.addEventListener('visibilitychange', () => view.markRead());
 // These were unanswered when the page was reloaded.
-skein.pending().forEach(({ receipt }) => receipt.catch(showError).finally(() => view.redraw()));
+for (const { channel, thread, data, receipt } of skein.pending()) {
+  receipt
+    .catch((error) => (data?.text ? keepUnsent(draftOf(channel, thread), data.text, error) : showError(error)))
+    .finally(() => view.redraw());
+}
 offerNewRooms(skein);
 select();

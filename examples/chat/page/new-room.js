@@ -1,8 +1,9 @@
 // The dialog that creates a room, joins an open one, or starts a direct conversation.
 import { ErrorCode } from '@skein/client';
-import { channelOf, NAME, NAMESPACE } from '../rules.js';
-import { byId } from './dom.js';
-import { hashOf } from './sidebar.js';
+import { channelOf, NAME, nameOf, NAMESPACE } from '../rules.js';
+import { hashOf } from './address.js';
+import { byId, element } from './dom.js';
+import { sentenceOf } from './errors.js';
 
 const REASONS = {
   [ErrorCode.roomConflict]: 'That name is taken, or you are banned there.',
@@ -18,6 +19,19 @@ export function offerNewRooms({ rooms }) {
   offer('join', 'Name of an open room', (name) => change(name, { action: 'join' }));
   offer('direct', 'Name of the user', (name) => rooms.openDirect(NAMESPACE, name));
   byId('dismiss').onclick = () => byId('dialog').close();
+  byId('join').addEventListener('click', () => suggest(rooms));
+  byId('answer').oninput = () => byId('directory').hidden || suggest(rooms);
+}
+
+/** Lists the open rooms whose names begin with what the user has typed. */
+async function suggest(rooms) {
+  const typed = byId('answer').value;
+  byId('directory').hidden = false;
+  const page = await rooms.directory(NAMESPACE, { prefix: typed.trim().toLowerCase(), limit: 8 }).catch(() => ({}));
+  if (typed !== byId('answer').value) return;
+  byId('directory').replaceChildren(...(page.rooms ?? []).map(({ channel, participants }) => element('button', {
+    onclick: () => (byId('answer').value = nameOf(channel)),
+  }, `# ${nameOf(channel)} `, element('small', {}, String(participants)))));
 }
 
 /** `enter` resolves to the room's channel. */
@@ -26,10 +40,11 @@ function offer(id, question, enter) {
     byId('question').textContent = question;
     byId('problem').textContent = '';
     byId('privacy').hidden = id !== 'create';
+    byId('directory').hidden = true;
     byId('new-room').reset();
     byId('new-room').onsubmit = (event) => {
       event.preventDefault();
-      submit(enter).catch(({ code, message }) => (byId('problem').textContent = REASONS[code] ?? message));
+      submit(enter).catch((error) => (byId('problem').textContent = sentenceOf(error, REASONS)));
     };
     byId('dialog').showModal();
   };

@@ -1,117 +1,85 @@
-// The participants of the current room. It offers what the user's role allows, and Skein enforces the same.
-import { ErrorCode } from '@skein/client';
-import { byId, coalesced, element, hideError, setChildren, showError } from './dom.js';
-import { titleOf } from './sidebar.js';
+// The participants of the current room, who of them is in it now, and what the user may do about each.
+import { byId, element, setChildren } from './dom.js';
 
-const RANKS = { member: 1, moderator: 2, owner: 3 };
+export const RANKS = { member: 1, moderator: 2, owner: 3 };
 const MUTE_MS = 600_000;
 
 export class People {
-  #details;
-  #pages = 1;
-  #loads = 0;
-  #closed = false;
+  pages = 1;
   /** By what they show, so that an unchanged item keeps its focus. */
   #items = new Map();
 
-  /** Reads the room again, once for a burst of changes. */
-  refresh = coalesced(200, () => this.#closed || this.#load());
-
-  constructor(rooms, channel, { changed, keepUnread, otherAuthor }) {
-    Object.assign(this, { rooms, channel, changed, otherAuthor });
-    byId('invite').onsubmit = (event) => {
-      event.preventDefault();
-      this.#change({ action: 'add', user: byId('invitee').value.trim().toLowerCase() });
-      byId('invite').reset();
-    };
-    byId('leave').onclick = () => this.#change({ action: 'leave' });
-    byId('mark-unread').onclick = () => {
-      keepUnread();
-      this.#change({ action: 'mark_unread' });
-    };
-    byId('more-people').onclick = () => this.#load(++this.#pages);
-    this.#load();
+  constructor(skein, channel, change) {
+    Object.assign(this, { skein, channel, change });
   }
 
-  get moderates() {
-    return this.#rank >= RANKS.moderator;
-  }
-
-  close() {
-    this.#closed = true;
-    byId('people').hidden = true;
-  }
-
-  get #rank() {
-    return RANKS[this.#details?.own?.role] ?? 0;
-  }
-
-  #change(change) {
-    hideError();
-    this.rooms.change(this.channel, change).then(this.refresh, showError);
-  }
-
-  async #load() {
-    const load = ++this.#loads;
-    const isCurrent = () => !this.#closed && load === this.#loads;
-    try {
-      const [details, present] = await Promise.all([this.rooms.describe(this.channel), this.#read({})]);
-      const mayBan = details.direct || RANKS[details.own?.role] >= RANKS.moderator;
-      const banned = mayBan ? await this.#read({ banned: true }) : { found: [] };
-      if (isCurrent()) this.#draw(details, [...present.found, ...banned.found], present.after ?? banned.after);
-    } catch (error) {
-      // The room itself reports the user's removal.
-      if (isCurrent() && error.code !== ErrorCode.notParticipant) showError(error);
+  /** Resolves to a function that draws them. */
+  async read(room) {
+    const [present, banned, connections] = await Promise.all([
+      this.#read({}),
+      RANKS[room.own?.role] >= RANKS.moderator ? this.#read({ banned: true }) : { found: [] },
+      // The data of an earlier chat has a namespace without presence.
+      this.skein.presence(this.channel).catch(() => []),
+    ]);
+    const people = [...present.found, ...banned.found];
+    // The other user of a conversation may have left it, until its next message.
+    if (room.directWith && !people.some(({ user }) => user === room.directWith)) {
+      people.push({ user: room.directWith, role: 'member' });
     }
+    return () => this.#draw(room, people, new Set(connections.map(({ user }) => user)), present.after ?? banned.after);
   }
 
   async #read(filter) {
     const found = [];
     let after;
-    for (let page = 0; page === 0 || (after && page < this.#pages); page++) {
-      const { participants, next } = await this.rooms.participants(this.channel, { ...filter, after });
+    for (let page = 0; page === 0 || (after && page < this.pages); page++) {
+      const { participants, next } = await this.skein.rooms.participants(this.channel, { ...filter, after });
       found.push(...participants);
       after = next;
     }
     return { found, after };
   }
 
-  #draw(details, people, hasMore) {
-    this.#details = details;
-    // Somebody who has left a conversation can open it again, unless they are blocked.
-    const other = details.direct && this.otherAuthor();
-    if (other && !people.some(({ user }) => user === other)) people.push({ user: other, role: 'member' });
+  #draw(room, people, online, hasMore) {
     this.#items = new Map(people.map((person) => {
-      const key = JSON.stringify([person.user, person.role, person.mutedUntil, this.#rank]);
-      return [key, this.#items.get(key) ?? this.#item(person)];
+      const key = JSON.stringify([person.user, person.role, person.mutedUntil, room.own?.role, room.blocking]);
+      const item = this.#items.get(key) ?? this.#item(room, person);
+      item.classList.toggle('online', online.has(person.user));
+      return [key, item];
     }));
     setChildren(byId('participants'), [...this.#items.values()]);
-    byId('title').textContent = titleOf(details);
-    byId('invite').hidden = details.direct || !(details.open || this.moderates);
     byId('more-people').hidden = !hasMore;
-    byId('people').hidden = false;
-    this.changed();
   }
 
-  #item({ user, role, mutedUntil }) {
-    const button = (label, change) => element('button', {
-      className: change.action, ariaLabel: `${label} ${user}`, onclick: () => this.#change({ ...change, user }),
-    }, label);
-    const isMember = role === 'member';
-    const buttons = !role ? [button('Unban', { action: 'unban' })] : [
-      button(mutedUntil ? 'Unmute' : 'Mute', { action: 'mute', muteMs: mutedUntil ? 0 : MUTE_MS }),
-      button('Remove', { action: 'remove' }),
-      button('Ban', { action: 'ban' }),
-      this.#rank === RANKS.owner
-        && button(isMember ? 'Promote' : 'Demote', { action: 'set_role', role: isMember ? 'moderator' : 'member' }),
-    ];
-    const note = [!isMember && (role ?? 'banned'), mutedUntil && 'muted'].filter(Boolean).join(', ');
-    const { direct, own } = this.#details;
-    if (direct && role && user !== own?.user) {
-      return element('li', {}, element('bdi', {}, user), element('div', {}, button('Block', { action: 'ban' })));
-    }
-    const outranks = direct ? !role : this.moderates && this.#rank > (RANKS[role] ?? 0);
+  #item(room, person) {
+    const { user, role, mutedUntil } = person;
+    const note = [role !== 'member' && (role ?? 'banned'), mutedUntil && 'muted'].filter(Boolean).join(', ');
+    const buttons = this.#choices(room, person).map(([label, change, question]) => element('button', {
+      className: change.action,
+      ariaLabel: `${label} ${user}`,
+      onclick: () => this.change({ ...change, user }, question),
+    }, label));
     return element('li', {}, element('bdi', {}, user), element('small', {}, note),
-      outranks && element('div', {}, ...buttons));
+      buttons.length > 0 && element('div', {}, ...buttons));
+  }
+
+  /** Each has a label, a change, and perhaps a question to confirm. */
+  #choices({ direct, blocking, own }, { user, role, mutedUntil }) {
+    const rank = RANKS[own?.role] ?? 0;
+    if (direct) {
+      return user === own?.user ? [] : [blocking ? ['Unblock', { action: 'unban' }] : ['Block', { action: 'ban' }]];
+    }
+    if (rank < RANKS.moderator || rank <= RANKS[role]) return [];
+    if (!role) return [['Unban', { action: 'unban' }]];
+    const isMember = role === 'member';
+    return [
+      [mutedUntil ? 'Unmute' : 'Mute', { action: 'mute', muteMs: mutedUntil ? 0 : MUTE_MS }],
+      ['Remove', { action: 'remove' }, `Remove ${user} from this room?`],
+      ['Ban', { action: 'ban' }, `Ban ${user} from this room?`],
+      ...(rank === RANKS.owner ? [
+        [isMember ? 'Promote' : 'Demote', { action: 'set_role', role: isMember ? 'moderator' : 'member' }],
+        ['Make owner', { action: 'hand_over' }, `Make ${user} the owner, and yourself a moderator?`],
+      ] : []),
+    ];
   }
 }

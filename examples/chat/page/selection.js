@@ -30,7 +30,7 @@ function select(item) {
   updateTabStop();
 }
 
-function focus(item) {
+export function focus(item) {
   if (!item) return;
   select(item);
   item.focus({ preventScroll: true });
@@ -39,7 +39,7 @@ function focus(item) {
 
 // A tap selects only when it is complete. A button that appeared earlier could receive the same tap.
 list.addEventListener('click', ({ target }) => {
-  if (!target.closest('button')) focus(target.closest('li'));
+  if (!target.closest('button, a')) focus(target.closest('li'));
 });
 list.addEventListener('focusin', ({ target }) => {
   if (target.matches(':focus-visible')) select(target.closest('li'));

@@ -1,6 +1,7 @@
 // The session with the chat's own backend. Each tab has its own, so that one browser can show two users.
 import { UnauthorizedError } from '@skein/client';
-import { byId, hideError, showError } from './dom.js';
+import { byId } from './dom.js';
+import { hideBanner, showError } from './errors.js';
 
 /** An UnauthorizedError tells the Skein client not to ask for the token again. */
 export async function post(path, request = {}) {
@@ -25,11 +26,12 @@ export async function signIn() {
   });
   sessionStorage.setItem('session', session);
   byId('login').hidden = true;
-  hideError();
+  hideBanner();
   return post('/profile');
 }
 
 export function signOut() {
   sessionStorage.removeItem('session');
+  sessionStorage.removeItem('drafts');
   location.reload();
 }

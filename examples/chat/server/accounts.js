@@ -3,7 +3,7 @@ import { TokenSigner } from '@skein/client/server';
 import { jwtVerify, SignJWT } from 'jose';
 import { channelOf, NAME } from '../rules.js';
 import { HttpError } from './http.js';
-import { joinCommonRooms } from './rooms.js';
+import { hasSignedIn, welcome } from './rooms.js';
 import { gateways, sessionSecret, tokenSecret } from './settings.js';
 
 export const BOT = 'bot';
@@ -20,7 +20,7 @@ export async function login(request) {
   if (!NAME.test(user) || user === BOT) {
     throw new HttpError(400, `Choose a name of 1 to 24 letters or digits, other than "${BOT}".`);
   }
-  await joinCommonRooms(user);
+  await welcome(user);
   const session = new SignJWT({ sub: user }).setProtectedHeader({ alg: 'HS256' }).setExpirationTime('12h');
   return { session: await session.sign(sessionKey) };
 }
@@ -29,9 +29,16 @@ export async function profile(request) {
   return { user: await authenticate(request), gateways };
 }
 
+/** Whether anybody has signed in with a name. */
+export async function known(request) {
+  await authenticate(request);
+  const { user } = request.json();
+  return typeof user === 'string' && NAME.test(user) && hasSignedIn(user);
+}
+
 /** The token names no rooms. Skein admits a user to those in which they are a participant, with their role there. */
 export async function token(request) {
-  const allow = { [channelOf('*')]: ['subscribe', 'publish', 'history'] };
+  const allow = { [channelOf('*')]: ['subscribe', 'publish', 'history', 'presence'] };
   return signer.connectionToken({ user: await authenticate(request), allow, ttlSeconds: TOKEN_SECONDS });
 }
 

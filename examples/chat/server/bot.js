@@ -1,6 +1,6 @@
 // Answers messages that mention @bot. A webhook delivers them, also those from while the backend was down.
 import { setTimeout } from 'node:timers/promises';
-import { SkeinApi, verifyWebhook } from '@skein/client/server';
+import { ErrorCode, SkeinApi, verifyWebhook } from '@skein/client/server';
 import { BOT } from './accounts.js';
 import { HttpError } from './http.js';
 import { apiKey, gateways, webhookSecret } from './settings.js';
@@ -8,11 +8,13 @@ import { apiKey, gateways, webhookSecret } from './settings.js';
 const api = new SkeinApi({ gateways, apiKey, timeoutMs: 60_000 });
 
 export async function receive({ headers, body }) {
-  for (const { type, id, channel, change, author, text } of verified(headers, body).messages) {
-    const question = type === 'message' && !change && author?.user !== BOT && JSON.parse(text)?.text;
+  for (const { type, id, channel, change, author, text, thread, imported } of verified(headers, body).messages) {
+    const question = type === 'message' && !change && !imported && author?.user !== BOT && JSON.parse(text)?.text;
     if (typeof question === 'string' && /(^|\s)@bot\b/.test(question)) {
       // All ids derive from the delivery's, so a repeated delivery adds nothing.
-      const { serial } = await api.publish(channel, { text: '', streaming: true }, { user: BOT, id });
+      const { serial } = await api.publish(channel, { text: '', streaming: true }, { user: BOT, id, thread })
+        .catch((error) => (error.code === ErrorCode.targetNotFound ? {} : Promise.reject(error)));
+      if (!serial) continue;
       stream(channel, serial, id, question).catch((error) => console.error('an answer ended early:', error.message));
     }
   }

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { login, profile, token } from './accounts.js';
+import { known, login, profile, token } from './accounts.js';
 import { receive } from './bot.js';
 import { serve } from './http.js';
 import { review } from './moderation.js';
@@ -22,6 +22,7 @@ const routes = {
   'POST /login': login,
   'POST /profile': profile,
   'POST /token': token,
+  'POST /known': known,
   'POST /hooks/publish': (request) => review(request.json()),
   'POST /hooks/messages': receive,
 };

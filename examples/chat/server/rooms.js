@@ -1,4 +1,4 @@
-// The open rooms that every user is in. Users make all others themselves, and Skein keeps who is in which.
+// The open rooms that every new user joins. Users make all others themselves, and Skein keeps who is in which.
 import { ErrorCode, SkeinApi } from '@skein/client/server';
 import { channelOf } from '../rules.js';
 import { apiKey, gateways } from './settings.js';
@@ -6,13 +6,22 @@ import { apiKey, gateways } from './settings.js';
 const ROOMS = ['general', 'random'];
 const OWNER = 'ann';
 
-const { rooms } = new SkeinApi({ gateways, apiKey });
+const api = new SkeinApi({ gateways, apiKey });
+/** In place of a table of accounts. It is no room, so no user can read it. */
+const accountOf = (user) => channelOf(`account.${user}`);
 
-export function joinCommonRooms(user) {
-  return Promise.all(ROOMS.map(channelOf).map(async (channel) => {
-    await rooms.forUser(OWNER).change(channel, { action: 'create', open: true }).catch(unlessRefused);
-    await rooms.forUser(user).change(channel, { action: 'join' }).catch(unlessRefused);
+export async function hasSignedIn(user) {
+  return (await api.foldedHistory(accountOf(user), { limit: 1 })).position.serial > 0;
+}
+
+/** Only once, so that a removal holds. */
+export async function welcome(user) {
+  if (await hasSignedIn(user)) return;
+  await Promise.all(ROOMS.map(channelOf).map(async (channel) => {
+    await api.rooms.forUser(OWNER).change(channel, { action: 'create', open: true }).catch(unlessRefused);
+    await api.rooms.forUser(user).change(channel, { action: 'join' }).catch(unlessRefused);
   }));
+  await api.publish(accountOf(user), 'signed in');
 }
 
 /** The room has changed since it was created, or the user is banned from it. */

@@ -53,6 +53,18 @@ methods:
     summary: List a user's rooms by latest activity
     result: ApiRoomsResult
     example: {namespace: teams, user: alice}
+  directory:
+    summary: List a namespace's open rooms, or all its rooms
+    result: ApiDirectoryResult
+    example: {namespace: teams, limit: 10}
+  totals:
+    summary: Count a user's unread messages and mentions in all rooms
+    result: ApiTotalsResult
+    example: {namespace: teams, user: alice}
+  mark_all_read:
+    summary: Mark all of a user's rooms as read
+    result: ApiMarkAllReadResult
+    example: {namespace: teams, user: alice}
   presence:
     summary: List a channel's members
     result: PresenceResult

@@ -213,3 +213,51 @@ test('a list follows random changes, loads pages meanwhile, and keeps its size a
 
   assert.deepEqual(sizes, sizes.toSorted((one, other) => one - other));
 });
+
+test('a room opens at its first unread message, follows changes there, and becomes live at the end', async (t) => {
+  const channel = 'teams:anywhere';
+  await create(channel, 'una', 'vic');
+  const serials = [];
+  for (let i = 0; i < 30; i++) serials.push((await api.publish(channel, i, { user: 'una' })).serial);
+  await api.change(channel, { kind: 'read', target: serials[9] }, { user: 'vic' });
+
+  const room = await inTeams(t, 'vic').openRoom(channel, { user: 'vic', firstUnread: true, limit: 6 });
+
+  const data = () => room.messages.map((message) => message.data);
+  assert.deepEqual([room.anchor, room.hasOlder, room.hasNewer], [serials[10], true, true]);
+  await api.publish(channel, 30, { user: 'una' });
+  await api.change(channel, { kind: 'edit', target: serials[10] }, { data: 'ten', user: 'una' });
+  await eventually(() => data().includes('ten'));
+  assert.ok(!data().includes(30));
+  while (room.hasNewer) await room.loadNewer();
+  while (room.hasOlder) await room.loadOlder();
+  await api.publish(channel, 31, { user: 'una' });
+  await eventually(() => data().includes(31));
+  assert.deepEqual(data(), Array.from({ length: 32 }, (_, i) => (i === 10 ? 'ten' : i)));
+  await room.jump({ at: new Date(1) });
+  assert.equal(room.anchor, serials[0]);
+});
+
+for (const everyChange of [false, true]) {
+  test(`a parent's count and a user's mentions follow a thread (everyChange: ${everyChange})`, async (t) => {
+    const [channel, user] = [`teams:thread-${everyChange}`, `wes-${everyChange}`];
+    await create(channel, 'una', user);
+    const [una, wes] = [inTeams(t, 'una'), inTeams(t, user, { region: 'ap' })];
+    const { serial: parent } = await una.publish(channel, 'question');
+    const room = await wes.openRoom(channel, { user, everyChange });
+    const thread = await una.openRoom(channel, { user: 'una', thread: parent, everyChange });
+
+    const { serial: first } = await thread.send('one', { mentions: [user] });
+    const { serial: second } = await thread.send('two', { mentionsEverybody: true });
+
+    await eventually(() => room.messages[0].replies?.count === 2 && thread.messages.length === 2);
+    const { rooms: [listed] } = await wes.rooms.list('teams', { consistent: true });
+    assert.deepEqual([room.messages.length, listed.unread, listed.mentions, listed.firstMention],
+      [1, 1, 2, { around: first, thread: parent }]);
+    await thread.delete(second);
+    await eventually(() => room.messages[0].replies?.count === 1);
+    assert.equal((await wes.rooms.totals('teams')).mentions, 1);
+    assert.equal(await wes.rooms.markAllRead('teams'), 1);
+    assert.equal((await api.rooms.forUser(user).totals('teams')).rooms, 0);
+  });
+}

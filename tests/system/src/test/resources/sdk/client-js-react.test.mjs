@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { ErrorCode, SkeinError } from '@skein/client';
-import { useClient, useRoom, useRoomList, useStatus } from '@skein/client/react';
+import {
+  useClient, useDirectory, usePins, usePresence, useRoom, useRoomDetails, useRoomList, useStatus, useTotals,
+} from '@skein/client/react';
 import { JSDOM } from 'jsdom';
 import { createElement, StrictMode } from 'react';
 import { createRoot, hydrateRoot } from 'react-dom/client';
@@ -164,4 +166,30 @@ test('the 33rd watch of a user at one gateway is an error, also in the hook', as
 
   await shows(`loading: false; ${message}`);
   await assert.rejects(device().watchRooms('teams').ready, { code: ErrorCode.tooManyRequests, message });
+});
+
+test('pins, settings, totals, the directory and who is online follow a room', async (t) => {
+  const [channel, own, { main, shows }] = ['teams:hooks', inTeams(t, 'nia'), openPage(t)];
+  await own.rooms.change(channel, { action: 'create', open: true });
+  function Panel() {
+    return [
+      usePins(own, channel).value?.map(({ data }) => data),
+      useRoomDetails(own, channel).value?.slowModeMs,
+      useTotals(own, 'teams').value?.mentions,
+      useDirectory(own, 'teams', { prefix: 'hooks' }).value?.rooms.length,
+      usePresence(own, channel).value,
+    ].join('; ');
+  }
+  const root = createRoot(main);
+  t.after(() => root.unmount());
+  root.render(createElement(StrictMode, null, createElement(Panel)));
+  await shows('; 0; 0; 1; nia');
+
+  const { serial } = await api.publish(channel, 'note', { mentions: ['nia'] });
+  await api.rooms.change(channel, { action: 'pin', message: serial });
+  await api.rooms.change(channel, { action: 'update', slowModeMs: 1_000 });
+  await inTeams(t, 'oli').rooms.change(channel, { action: 'join' });
+  await inTeams(t, 'oli').openRoom(channel, { user: 'oli' });
+
+  await shows('note; 1000; 1; 1; nia,oli');
 });

@@ -86,4 +86,9 @@ public final class BlockingClient {
     public List<Unread> unread(String user, List<String> channels) {
         return await(client.unread(user, channels));
     }
+
+    /** See {@link SkeinClient#rooms}. */
+    public BlockingRooms rooms() {
+        return new BlockingRooms(client.rooms());
+    }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * A message with its changes applied.
  *
- * @param message as it was published, but with the payload and headers of its last edit
+ * @param message as it was published, but with the payload, headers and mentions of its last edit
  * @param appends the payloads appended since then, in order
  * @param version the serial of the last edit or append, or else the message's own
  * @param edited when it was last edited
@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param editor the user of the last edit, or of a later append by somebody other than the author. An empty text is a
  *     service that named no user
  * @param json whether the namespace requires JSON, so that the payload and each append is a JSON value of its own
+ * @param replies its thread, if it has any
  */
 public record FoldedMessage(
         Message message,
@@ -26,7 +27,15 @@ public record FoldedMessage(
         Optional<Instant> edited,
         List<Reaction> reactions,
         Optional<String> editor,
-        boolean json) {
+        boolean json,
+        Optional<Replies> replies) {
+
+    /**
+     * The replies to one message.
+     *
+     * @param last the serial of the newest
+     */
+    public record Replies(long count, long last, Instant lastTime) {}
     /**
      * The users who have added one reaction.
      *

@@ -3,6 +3,7 @@ package dev.skein.client;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A message with its place in the order.
@@ -10,7 +11,7 @@ import java.util.Optional;
  * @param channel full name, {@code namespace:name}
  * @param position its place; for an ephemeral message the place it came after
  * @param shardSerial its place in the shard; 0 for an ephemeral message
- * @param time log time, never decreasing within a shard
+ * @param time log time, never decreasing within a shard; or an imported message's own
  * @param ephemeral delivered in place but not kept in the history
  * @param messageId the publisher's id, if it gave one
  * @param producer identity of the publishing client, if it had one
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param key the publisher's key, if it gave one
  * @param change what it does to an earlier message, if it is a change
  * @param author the user who published it, or for whom a service did
+ * @param thread the serial of the message that it replies to
+ * @param imported whether it was published with a time in the past
  */
 public record Message(
         String channel,
@@ -34,7 +37,10 @@ public record Message(
         Payload payload,
         Optional<String> key,
         Optional<Change> change,
-        Optional<Author> author)
+        Optional<Author> author,
+        OptionalLong thread,
+        Mentions mentions,
+        boolean imported)
         implements SubscriptionEvent {
 
     public Message {

@@ -1,5 +1,7 @@
 package dev.skein.client;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,8 +13,14 @@ import java.util.Optional;
  * @param description JSON
  * @param participants how many there are
  * @param own the user, if they are a participant
- * @param directWith the other user of a direct conversation, unless they have left
- * @param position the end of the room when it was read
+ * @param directWith the other user of a direct conversation, unless they were erased
+ * @param position the end of the room when it was read; in a directory, none
+ * @param slowMode the least time between two messages of a member, apart from the namespace's
+ * @param moderatorsOnly members may only read and react
+ * @param version changes whenever a setting or the description does
+ * @param pins the serials of the pinned messages, ascending. Only {@link Rooms#describe} has them
+ * @param blocked the other user of a direct conversation has blocked this one
+ * @param blocking this user has blocked the other
  */
 public record Room(
         String channel,
@@ -23,4 +31,15 @@ public record Room(
         int participants,
         Optional<Participant> own,
         Optional<String> directWith,
-        Position position) {}
+        Position position,
+        Duration slowMode,
+        boolean moderatorsOnly,
+        long version,
+        List<Long> pins,
+        boolean blocked,
+        boolean blocking) {
+
+    public Room {
+        pins = List.copyOf(pins);
+    }
+}

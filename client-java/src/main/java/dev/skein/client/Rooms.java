@@ -35,6 +35,21 @@ public interface Rooms {
     /** A page of the user's rooms, by latest activity. */
     CompletableFuture<RoomPage> list(RoomQuery query);
 
+    /** A page of a namespace's open rooms, or for a service of all its rooms. */
+    CompletableFuture<DirectoryPage> directory(DirectoryQuery query);
+
+    /** What the user has not read in all their rooms, for a badge. */
+    CompletableFuture<Totals> totals(String namespace);
+
+    /** Moves the user's read marker to the end of each room that has something unread. Returns how many those were. */
+    CompletableFuture<Integer> markAllRead(String namespace);
+
+    /** Keeps another user from writing to this one directly, and from adding them to rooms. Both keep their history. */
+    CompletableFuture<Receipt> block(String namespace, String otherUser);
+
+    /** Lifts a block. */
+    CompletableFuture<Receipt> unblock(String namespace, String otherUser);
+
     /**
      * Follows the user's rooms. The listener gets the first page, and then each change of any of them. After a lost
      * connection it gets the first page again.

@@ -87,6 +87,18 @@ public final class Limits {
     /** Participants of a room: each is two rows in every snapshot of its shard. Reached: ROOM_LIMIT. */
     public static final int PARTICIPANTS_MAX = 200_000;
 
+    /** Users whom one member may add to an open room. Reached: only moderators and services add more. */
+    public static final int MEMBER_ADDITIONS_MAX = 1_000;
+
+    /** Pinned messages of a room. Reached: a further pin is refused. */
+    public static final int PINS_MAX = 100;
+
+    /** Users whom one message names. Each costs a row on every replica. */
+    public static final int MENTIONS_MAX = 50;
+
+    /** Unread mentions that are counted in a room. */
+    public static final int UNREAD_MENTIONS_MAX = 1_000;
+
     /** Rooms that a user can have in a namespace at least. Each shard allows twice its share. Reached: ROOM_LIMIT. */
     public static final int USER_ROOMS_MIN = 10_000;
 

@@ -112,6 +112,8 @@ class ManualCommandsIT {
         assumeTrue(installation.run(0, "command -v npm || true").contains("npm"), "npm is not on the PATH");
         theCommandsWork("docs/private-rooms.md");
 
+        runBlocks("docs/conversations.md");
+        runBlocks("docs/importing.md");
         runBlocks("docs/recipes.md");
     }
 

@@ -25,6 +25,12 @@ public final class ChangeKinds {
         return change.getKind() == ChangeKind.CHANGE_KIND_UNSPECIFIED || isRevision(change.getKind());
     }
 
+    /** Whether a message with this field, which may be unset, puts more text before its readers. */
+    public static boolean addsText(Change change) {
+        return change.getKind() == ChangeKind.CHANGE_KIND_UNSPECIFIED
+                || change.getKind() == ChangeKind.CHANGE_KIND_APPEND;
+    }
+
     public static boolean isMarker(Change change) {
         return change.getKind() == ChangeKind.CHANGE_KIND_READ;
     }

@@ -2,6 +2,7 @@ package dev.skein.wire;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.Header;
+import dev.skein.proto.client.v1.MessageBody;
 import java.util.List;
 
 /** How much text grows as a JSON string, at most. Pages count it, because a control character takes six bytes. */
@@ -40,5 +41,14 @@ public final class JsonEscapes {
             more += header.getKey().equals(Authors.HEADER) ? 0 : bytes(header.getKeyBytes()) + bytes(header.getValue());
         }
         return more;
+    }
+
+    /** The same for a message's mentions, which browsers get as JSON inside a JSON string. */
+    public static int mentionBytes(MessageBody body) {
+        int bytes = 0;
+        for (int i = 0; i < body.getMentionsCount(); i++) {
+            bytes += 3 * (1 + bytes(body.getMentionsBytes(i)));
+        }
+        return bytes;
     }
 }

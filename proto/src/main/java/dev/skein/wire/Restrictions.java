@@ -36,8 +36,10 @@ public final class Restrictions {
             case ROOM_ACTION_MUTE -> change.getMuteMs() != 0;
             // Only the shard knows the present role, so this includes the promotion of a member to moderator.
             case ROOM_ACTION_SET_ROLE -> change.getRole() != RoomRole.ROOM_ROLE_OWNER;
+            case ROOM_ACTION_DELETE -> true;
             case ROOM_ACTION_UPDATE ->
                 !change.hasDescription()
+                        && !RoomChanges.hasWritingRules(change)
                         && !change.getOpen()
                         && (change.hasHideHistory() ? change.getHideHistory() : change.hasOpen());
             default -> RoomChanges.expels(change.getAction());

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.client.v1.RoomRole;
 import java.util.Arrays;
 import java.util.Locale;
@@ -14,8 +15,8 @@ import java.util.Optional;
 public final class RoomChanges {
 
     /** For error messages. */
-    public static final String ACTIONS =
-            "create, open_direct, update, add, join, leave, remove, set_role, mute, ban, unban, mark_unread or forget";
+    public static final String ACTIONS = "create, open_direct, update, delete, add, join, leave, remove, set_role,"
+            + " hand_over, mute, ban, unban, pin, unpin, mark_unread, prefer or forget";
 
     /** For error messages. */
     public static final String ROLES = "member, moderator or owner";
@@ -42,12 +43,52 @@ public final class RoomChanges {
 
     /** Whether it concerns its author, and names no user. */
     public static boolean isOfAuthor(RoomAction action) {
-        return action == RoomAction.ROOM_ACTION_JOIN
-                || action == RoomAction.ROOM_ACTION_LEAVE
-                || action == RoomAction.ROOM_ACTION_MARK_UNREAD;
+        return action == RoomAction.ROOM_ACTION_JOIN || action == RoomAction.ROOM_ACTION_LEAVE || isPersonal(action);
     }
 
-    /** Whether its subject is no participant afterwards. */
+    /** Whether it only changes its author's list of rooms. */
+    public static boolean isPersonal(RoomAction action) {
+        return action == RoomAction.ROOM_ACTION_MARK_UNREAD || action == RoomAction.ROOM_ACTION_PREFER;
+    }
+
+    /** Whether it names a message. */
+    public static boolean isPin(RoomAction action) {
+        return action == RoomAction.ROOM_ACTION_PIN || action == RoomAction.ROOM_ACTION_UNPIN;
+    }
+
+    /** Whether it concerns the room itself, and names no user. */
+    public static boolean isOfRoom(RoomAction action) {
+        return configures(action) || isPin(action) || action == RoomAction.ROOM_ACTION_DELETE;
+    }
+
+    /** Whether a change has a setting that only {@link #configures} actions take. */
+    public static boolean hasSettings(RoomChange change) {
+        return change.hasOpen() || change.hasHideHistory() || change.hasDescription() || hasWritingRules(change);
+    }
+
+    public static boolean hasWritingRules(RoomChange change) {
+        return change.hasSlowModeMs() || change.hasModeratorsOnly();
+    }
+
+    /** Whether a change uses anything that feature level 9 has added. */
+    public static boolean needsLevel9(RoomChange change) {
+        return change.getActionValue() > RoomAction.ROOM_ACTION_FORGET_VALUE
+                || hasWritingRules(change)
+                || change.getExpectedVersion() != 0
+                || change.getStayOut();
+    }
+
+    /** Whether a channel, with its namespace, has the name of a direct conversation. */
+    public static boolean isDirect(String channel) {
+        return channel.startsWith(DIRECT_PREFIX, channel.indexOf(':') + 1);
+    }
+
+    /** Whether a channel, with its namespace, is the conversation of these users. */
+    public static boolean isDirect(String channel, String one, String other) {
+        return channel.endsWith(":" + directName(one, other));
+    }
+
+    /** Whether its subject may be no participant afterwards. */
     public static boolean expels(RoomAction action) {
         return switch (action) {
             case ROOM_ACTION_LEAVE, ROOM_ACTION_REMOVE, ROOM_ACTION_BAN, ROOM_ACTION_FORGET -> true;

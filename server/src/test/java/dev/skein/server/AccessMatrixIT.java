@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessMatrixIT {
     private static final String CLIENT = "subscribe publish history presence";
     private static final String ORDINARY = CLIENT + " delete";
-    private static final String EVERYTHING = ORDINARY + " admin delete_namespace backup restore recover audit";
+    private static final String EVERYTHING = ORDINARY + " admin delete_namespace backup restore recover audit import";
     private static final String OPERATOR =
             "'caps':[{'channels':'*','permissions':['" + EVERYTHING.replace(" ", "','") + "']}]";
 
@@ -75,10 +75,10 @@ class AccessMatrixIT {
         CLOSED_BY_OPTIONS("closed:room", "delete"),
         HOOK_APPROVES("hooked:yes", ORDINARY + " enter"),
         HOOK_REFUSES("hooked:no", "delete"),
-        OTHER_NAMESPACE("other:room", ORDINARY + " enter pattern inject unhooked"),
-        ROOM_AS_MEMBER("rooms:members", CLIENT + " inject unhooked"),
-        ROOM_AS_MODERATOR("rooms:moderators", CLIENT + " inject unhooked moderate manage"),
-        ROOM_OF_OTHERS("rooms:others", "");
+        OTHER_NAMESPACE("other:room", ORDINARY + " cover enter pattern inject unhooked"),
+        ROOM_AS_MEMBER("rooms:members", CLIENT + " cover inject unhooked"),
+        ROOM_AS_MODERATOR("rooms:moderators", CLIENT + " cover inject unhooked moderate manage"),
+        ROOM_OF_OTHERS("rooms:others", "cover");
 
         final String channel;
         final String forUsers;
@@ -130,7 +130,8 @@ class AccessMatrixIT {
             String required = switch (need) {
                 case "subscribe", "publish", "history", "presence", "delete" -> need;
                 case "pattern", "consume" -> "subscribe";
-                case "inject" -> "publish";
+                case "cover" -> "history";
+case "inject" -> "publish";
                 case "enter", "watch" -> "presence";
                 case "moderate" -> byRole ? "" : "delete";
                 case "describe", "unhooked", "manage" -> "";

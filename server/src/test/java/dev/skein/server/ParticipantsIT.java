@@ -114,7 +114,32 @@ class ParticipantsIT {
         }
     }
 
-    @Test
+    @Test void aDeletedRoomEndsItsSubscriptionsAndItsPositions() {
+createWithBob("a", "");
+long old = say(ann, "a", "old");
+assertOk(subscribe(bob, "a", ""));
+assertEquals(DENIED, code(change(bob, "a", "'delete'")));
+
+assertOk(change(ann, "a", "'delete'"));
+
+assertEquals(2197, bob.push(push -> push.has("unsubscribe")).at("/unsubscribe/code").asInt());
+assertOk(change(bob, "a", "'create'"));
+assertEquals(NOT_PARTICIPANT, code(call(ann, "room", channel("a"))));
+assertFalse(call(bob, "history", channel("a")).toString().contains("old"));
+assertFalse(subscribe(bob, "a", ",'recover':true,'offset':" + old).at("/subscribe/recovered").asBoolean()); }
+
+@Test void aRoomsOwnRulesBindMembersOnly() {
+createWithBob("a", ",'slow_mode_ms':3600000");
+say(bob, "a", "first");
+assertTrue(publish(bob, "a", "'data':2").toString().contains("slow mode"));
+
+assertOk(change(ann, "a", "'update','slow_mode_ms':0,'moderators_only':true,'expected_version':1"));
+
+assertTrue(change(ann, "a", "'update','open':true,'expected_version':1").toString().contains("expected: 2"));
+assertEquals(DENIED, code(publish(bob, "a", "'data':2")));
+say(ann, "a", "an announcement"); }
+
+@Test
     void typingReachesOnlyParticipantsAndComesOnlyFromThem() {
         createWithBob("a", "");
         assertOk(subscribe(bob, "a", ""));

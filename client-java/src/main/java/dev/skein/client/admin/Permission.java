@@ -23,5 +23,7 @@ public enum Permission {
     /** Forcing recovery from a lost quorum. */
     RECOVER,
     /** Reading the audit log. */
-    AUDIT
+    AUDIT,
+    /** Publishing messages with their original times. */
+    IMPORT
 }

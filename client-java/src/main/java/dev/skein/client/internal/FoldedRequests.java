@@ -15,6 +15,7 @@ import dev.skein.proto.client.v1.CountUnreadResponse;
 import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,9 +24,10 @@ import java.util.concurrent.TimeUnit;
 /** Reads folded history and unread counts. Thread-safe. */
 record FoldedRequests(Requests requests, Duration timeout) {
     CompletableFuture<FoldedPage> page(FoldedQuery query) {
-        FoldedHistoryRequest request = FoldedHistoryRequest.newBuilder()
+        FoldedHistoryRequest request = at(query.place())
                 .setChannel(Channel.parse(query.channel()).full())
-                .setBefore(query.before())
+                .setThread(query.thread())
+                .setPinned(query.pinned())
                 .setLimit(query.limit())
                 .setUser(query.user())
                 .setLocal(query.localFrom().isPresent())
@@ -73,6 +75,19 @@ record FoldedRequests(Requests requests, Duration timeout) {
                 messages,
                 Wire.position(response.getPosition()),
                 response.getRead(),
-                Optional.of(response.getBefore()).filter(serial -> serial != 0).map(query::withBefore));
+                Optional.of(response.getBefore()).filter(serial -> serial != 0).map(query::withBefore),
+                response.hasAfter() ? Optional.of(query.withAfter(response.getAfter())) : Optional.empty(),
+                Wire.unlessZero(response.getAnchor()));
+    }
+
+    private static FoldedHistoryRequest.Builder at(FoldedQuery.Place place) {
+        FoldedHistoryRequest.Builder request = FoldedHistoryRequest.newBuilder();
+        return switch (place) {
+            case FoldedQuery.Place.Before(long serial) -> request.setBefore(serial);
+            case FoldedQuery.Place.After(long serial) -> request.setAfter(serial);
+            case FoldedQuery.Place.Around(long serial) -> request.setAround(serial);
+            case FoldedQuery.Place.At(Instant time) -> request.setAtMs(time.toEpochMilli());
+            case FoldedQuery.Place.FirstUnread _ -> request.setFirstUnread(true);
+        };
     }
 }

@@ -51,6 +51,7 @@ final class CleanupDuty {
     private final Proposer proposer;
     private final ChannelBacklog backlog;
     private final GoneQueue goneQueue = new GoneQueue();
+    private final GoneQueue imported = GoneQueue.ofImported();
     private final ObsoleteChanges obsolete;
     private final long staggerMillis;
 
@@ -136,7 +137,13 @@ final class CleanupDuty {
     }
 
     private List<GoneMessage> gone(long millis) {
-        return machine.policy().getChanges() ? machine.housekeeping().gone(goneQueue, millis) : List.of();
+        if (!machine.policy().getChanges()) {
+            return List.of();
+        }
+        List<GoneMessage> gone = machine.housekeeping().gone(goneQueue, millis);
+        return gone.isEmpty() && ageMillis() > 0 && ageMillis() < millis
+                ? machine.housekeeping().gone(imported, millis - ageMillis())
+                : gone;
     }
 
     /** How much a round of expiry may remove. Beside publishes it outpaces them, but does not hurry. */

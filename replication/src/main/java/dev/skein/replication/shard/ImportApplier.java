@@ -153,7 +153,8 @@ record ImportApplier(
             journal.expires(TailMessage.expiry(draft.timeMillis, ttlMillis));
             runs.describe(draft.count - 1, section.messageBytes(i), ttlMillis);
             if (progress.policy.getChanges()) {
-                runs.label(Label.of(section.channelKey(0), section, MessageFields.decode(section.message(i))));
+                runs.label(
+                        Label.of(section.channelKey(0), section, MessageFields.decode(section.message(i)), progress));
             }
             ByteString id = ids.covers(draft.timeMillis) ? ids.idOf(section, i, reader) : ByteString.EMPTY;
             if (!id.isEmpty()) {

@@ -78,4 +78,10 @@ final class RemovalApplier {
         progress.digest.add(result.getMessages());
         return new CommandOutcome.Removed(result.build());
     }
+
+    /** Removes the messages of a deleted room. */
+    void purge(Removal removal) {
+        letters.removed(removal);
+        deletions.delete(channels.head(removal.getChannel()), 1, removal.getLastSerial());
+    }
 }

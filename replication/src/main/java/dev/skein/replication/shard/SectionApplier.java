@@ -1,10 +1,13 @@
 package dev.skein.replication.shard;
 
+import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.change.ChangeApplier;
@@ -23,6 +26,7 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.Errors;
 import dev.skein.wire.ReceiptRuns;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
@@ -30,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The rules of a publish, in this order: producer sequence, message ids, participants, condition, limits, serials. Whatever was seen before is answered
@@ -141,6 +146,18 @@ record SectionApplier(
                 return settled;
             }
         }
+        if (progress.policy.getChanges()
+                && progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)
+                && !rules().isChange(section)) {
+            Publication refusal = changes.checkThreading(
+                    keys[0],
+                    section,
+                    IntStream.range(from, section.messages())
+                            .filter(i -> !isKnown(section, keys, i, section.reader())));
+            if (refusal != null) {
+                return refusal;
+            }
+        }
         if (reusesIdForDeletion(section, keys)) {
             return new Publication.Postponed(Refusals.malformed(
                     "message id", "that of an earlier publish", "a new one for the deletion of another message"));
@@ -183,13 +200,21 @@ record SectionApplier(
 
     /** A section that has only duplicates is never limited. */
     private Optional<Error> limit(SectionView section, ChannelKey[] keys, int from) {
-        if (!rules().isLimited(section) || isRepeat(section, keys, from)) {
+        long roomPauseMillis = progress.hasParticipants() ? rooms.slowModeMillis(section) : 0;
+        if ((roomPauseMillis == 0 && !rules().isLimited(section)) || isRepeat(section, keys, from)) {
             return Optional.empty();
         }
         if (section.onlyRetry()) {
             return Optional.of(Refusals.noRetry());
         }
-        return progress.hasParticipants() && rooms.isOfModerator(section) ? Optional.empty() : pauses.start(section);
+        if (roomPauseMillis != 0 && section.messages() > 1) {
+            return Optional.of(Errors.of(
+                    Reason.REASON_BATCH_TOO_LARGE,
+                    Checks.text("messages", section.messages(), "at most 1 in slow mode")));
+        }
+        return progress.hasParticipants() && rooms.isOfModerator(section)
+                ? Optional.empty()
+                : pauses.start(section, UnsignedLongs.max(section.pauseMillis(), roomPauseMillis));
     }
 
     private boolean isRepeat(SectionView section, ChannelKey[] keys, int from) {
@@ -238,10 +263,14 @@ record SectionApplier(
         int known = 0;
         WireReader reader = section.reader();
         for (int i = from; i < section.messages(); i++) {
-            ByteString id = ids.idOf(section, i, reader);
-            known += ids.find(keys[section.partOf(i)], id, ids.storedId(section, i, id, reader)) != null ? 1 : 0;
+            known += isKnown(section, keys, i, reader) ? 1 : 0;
         }
         return known;
+    }
+
+    private boolean isKnown(SectionView section, ChannelKey[] keys, int ordinal, WireReader reader) {
+        ByteString id = ids.idOf(section, ordinal, reader);
+        return ids.find(keys[section.partOf(ordinal)], id, ids.storedId(section, ordinal, id, reader)) != null;
     }
 
     private static boolean hasRepeats(SectionView section, int from) {

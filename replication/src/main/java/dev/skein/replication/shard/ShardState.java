@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ImportBatch;
@@ -172,6 +173,7 @@ final class ShardState {
         locator = SliceLocator.NONE;
         if (progress.policy.getChanges()) {
             changes.endEntry(entry.cleanup());
+            rooms.takePurges().forEach(removals::purge);
         }
         deletions.endEntry();
         retention.enforce(grown);
@@ -220,7 +222,7 @@ final class ShardState {
             Slice slice = new Slice(section, tail.ordinal(), tail.count(), tail.shardSerial());
             changes.stored(tail.channel(), tail.section(), slice.at(locator.locate(slice)), tail.serial());
             if (progress.hasParticipants()) {
-                rooms.stored(tail.channel().toString(), tail.section(), tail.serial());
+                rooms.stored(tail);
             }
         }
     }
@@ -299,9 +301,9 @@ final class ShardState {
         }
     }
 
-    /** No message id expires and no producer or pause can be removed before this log time. */
+    /** No message id expires and no producer, pause or participant of a deleted room can be removed before this log time. */
     long nextExpiryMillis() {
-        return Longs.min(ids.nextExpiry(), producers.nextCheckTime(), pauses.nextEnd());
+        return rooms.isClearing() ? 0 : Longs.min(ids.nextExpiry(), producers.nextCheckTime(), pauses.nextEnd());
     }
 
     /** See {@link Retention#takeLeftOver}. */
@@ -323,8 +325,12 @@ final class ShardState {
         boolean wasBounded = progress.isBounded();
         boolean hadPolicy = progress.policy.getVersion() > 0;
         boolean erased = progress.erases();
+        boolean wasCurrent = progress.hasLevel(FeatureLevel.SAFE_DEFAULTS);
         progress.adopt(policy);
         letters.policyChanged();
+        if (!wasCurrent && progress.hasLevel(FeatureLevel.SAFE_DEFAULTS) && progress.hasParticipants()) {
+            rooms.upgrade();
+        }
         if (progress.erases() && !erased && hadPolicy) {
             ErasureJournal.scan(writes, 0, progress.index);
         }
@@ -349,6 +355,7 @@ final class ShardState {
         ids.sweep(budget);
         producers.sweep(budget + (long) PRODUCER_ROWS_PER_SECTION * entry.sections());
         pauses.sweep(budget + 2L * entry.sections());
+        rooms.sweep(budget);
     }
 
     private void sweepAtFirstLevel(EntryView entry) {

@@ -30,7 +30,7 @@ final class TailEvents implements RemovalListener {
 
     private final BooleanSupplier undidChanges;
 
-    /** @param undidChanges whether the deletion that is being reported had changes of earlier messages */
+    /** @param undidChanges whether the deletion that is being reported had changes of earlier messages, or replies */
     TailEvents(BooleanSupplier undidChanges) {
         this.undidChanges = undidChanges;
     }
@@ -44,7 +44,11 @@ final class TailEvents implements RemovalListener {
                         : RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
             case REACTION_CLEARED -> RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES;
             case SUPERSEDED, LETTER_ENDED -> RemovalEffect.REMOVAL_EFFECT_UNSPECIFIED;
-            case DELETED_BY_CHANGE, WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT, COMPACTED ->
+            case DELETED_BY_CHANGE ->
+                undidChanges.getAsBoolean()
+                        ? RemovalEffect.REMOVAL_EFFECT_UNDOES_CHANGES
+                        : RemovalEffect.REMOVAL_EFFECT_IMPLIED;
+            case WITH_ORIGINAL, WITH_TRIMMED_ORIGINAL, REPLACED_BY_EDIT, COMPACTED ->
                 RemovalEffect.REMOVAL_EFFECT_IMPLIED;
             // Followers know each message's time to live, and a restore ends all tails.
             case EXPIRED, RESTORED -> null;

@@ -7,6 +7,7 @@ import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.wire.ChangeKinds;
@@ -50,6 +51,12 @@ public record ChangeRights(Caller caller) {
         return denied == null ? mayRead(List.of(), named) : denied;
     }
 
+    /** The same for a read that covers all rooms with a prefix, about none of which a hook can be asked. */
+    public @Nullable Error mayCover(String namespace, String prefix, String named) {
+        Error denied = mayList(namespace, named);
+        return denied == null ? caller.rights().mayReadAll(namespace + ":" + prefix + "*") : denied;
+    }
+
     /** The same without the quota. A guest has no list. */
     public @Nullable Error mayHaveRooms(String namespace) {
         return isService() || !caller.user().isEmpty()
@@ -72,7 +79,10 @@ public record ChangeRights(Caller caller) {
             return guest();
         }
         // A service can name any author, so each of its deletions is a moderator's.
-        boolean moderates = change.getModerator() || (isService() && change.getKind() == ChangeKind.CHANGE_KIND_DELETE);
+        boolean moderates = change.getModerator()
+                || (isService()
+                        && (change.getKind() == ChangeKind.CHANGE_KIND_DELETE
+                                || change.getRoom().getAction() == RoomAction.ROOM_ACTION_DELETE));
         return moderates && !caller.rights().hasRole(channel)
                 ? caller.may(Permission.PERMISSION_DELETE, channel)
                 : null;
@@ -88,6 +98,11 @@ public record ChangeRights(Caller caller) {
     Error maySend(String channel, MessageBody message) {
 
         Error denied = mayActAs(message.getUser());
+        if (denied == null && message.getTimeMs() != 0) {
+            denied = isService()
+                    ? caller.may(Permission.PERMISSION_IMPORT, channel)
+                    : Errors.of(Reason.REASON_PERMISSION_DENIED, Checks.text("time", "set", "none from a user"));
+        }
         return denied == null ? mayChange(channel, message.getChange()) : denied;
     }
 

@@ -128,6 +128,34 @@ public final class ChannelRights {
                 && !needsHook(Permission.PERMISSION_HISTORY, written);
     }
 
+    /** Checks a read of all channels of a pattern. */
+    @Nullable
+    Error mayReadAll(String written) {
+        ChannelPattern pattern;
+        try {
+            pattern = ChannelPattern.parse(written);
+        } catch (IllegalArgumentException invalid) {
+            return Errors.of(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
+        }
+        if (!caller.grant().capabilities().hasOnAll(Permission.PERMISSION_HISTORY, pattern)) {
+            return UserRules.denied(
+                    Permission.PERMISSION_HISTORY,
+                    written,
+                    "a pattern on all of which " + caller.holder() + " has the permission history");
+        }
+        EdgeOptions edge = access.namespace(pattern.namespace()).getEdge();
+        boolean isRestricted = edge.getUserLimited()
+                || new UserRules(written, edge).denial(Permission.PERMISSION_HISTORY, caller.user(), () -> false)
+                        != null
+                || access.hooks().filter(hooks -> hooks.coverAny(pattern)).isPresent();
+        return isUser() && isRestricted
+                ? UserRules.denied(
+                        Permission.PERMISSION_HISTORY,
+                        written,
+                        "a pattern whose history no option or subscribe hook restricts")
+                : null;
+    }
+
     /** Whether the caller builds its own sections and may not act for others. The gateway names its clients itself. */
     boolean sendsAsItself() {
         return gateway == null && !new ChangeRights(caller).isService();

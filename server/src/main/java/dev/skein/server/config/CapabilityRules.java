@@ -18,7 +18,7 @@ public final class CapabilityRules {
 
     /** All permissions as people write them. */
     public static final String WORDS =
-            "publish, subscribe, history, presence, delete, admin, delete_namespace, backup, restore, recover and audit";
+            "publish, subscribe, history, presence, delete, import, admin, delete_namespace, backup, restore, recover and audit";
 
     static final String EXPECTED =
             "PERMISSION,...=PATTERN in quotes, such as \"subscribe,history=chat:*\";" + " the permissions are " + WORDS;
@@ -66,15 +66,20 @@ public final class CapabilityRules {
     /** Whether a permission concerns the whole cluster and so goes with the pattern {@code *} only. */
     public static boolean isClusterWide(Permission permission) {
         return switch (permission) {
-            case PERMISSION_PUBLISH, PERMISSION_SUBSCRIBE, PERMISSION_HISTORY, PERMISSION_PRESENCE, PERMISSION_DELETE ->
-                false;
+            case PERMISSION_PUBLISH,
+                    PERMISSION_SUBSCRIBE,
+                    PERMISSION_HISTORY,
+                    PERMISSION_PRESENCE,
+                    PERMISSION_DELETE,
+                    PERMISSION_IMPORT -> false;
             default -> true;
         };
     }
 
-    /** Whether it is one of the permissions of feature level 4, which an admin can neither use nor grant. */
+    /** Whether it is a permission that an admin can neither use nor grant. */
     public static boolean isSeparateFromAdmin(Permission permission) {
         return permission == Permission.PERMISSION_DELETE
+                || permission == Permission.PERMISSION_IMPORT
                 || (isClusterWide(permission) && permission != Permission.PERMISSION_ADMIN);
     }
 

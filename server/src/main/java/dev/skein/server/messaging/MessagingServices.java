@@ -14,6 +14,7 @@ import dev.skein.server.messaging.peer.GatewayCalls;
 import dev.skein.server.messaging.peer.NodeCalls;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.presence.PresenceProposals;
+import dev.skein.server.messaging.publish.BlockCheck;
 import dev.skein.server.messaging.publish.EphemeralRelay;
 import dev.skein.server.messaging.publish.ModerationAudit;
 import dev.skein.server.messaging.publish.NodeProposals;
@@ -108,6 +109,7 @@ public final class MessagingServices implements AutoCloseable {
                 parts.time,
                 metrics);
         ByteBudget unanswered = ByteBudget.ofHeap();
+        rooms = new RoomReads(shards, new RoomSource(calls, readers, loops), Requester.NODE);
         publishing = new Publisher.Parts(
                 new PublishCheck(shards),
                 proposals,
@@ -119,9 +121,9 @@ public final class MessagingServices implements AutoCloseable {
                 new ModerationAudit(parts.audit, parts.time),
                 new WriteLimits(shards, parts.time),
                 new PublishShares(unanswered),
-                new EphemeralRelay(parts.replication, calls, readers, loops.of(1), parts.time));
+                new EphemeralRelay(parts.replication, calls, readers, loops.of(1), parts.time),
+                new BlockCheck(shards, rooms.source()));
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
-        rooms = new RoomReads(shards, new RoomSource(calls, readers, loops), Requester.NODE);
         roomLists = new RoomLists(rooms, loops.of(4), ByteBudget.ofHeap());
         Admissions admissions = new Admissions(shards, rooms.source(), parts.time);
         ChannelReads reads = new ChannelReads(sources, calls, admissions, loops, parts.time());

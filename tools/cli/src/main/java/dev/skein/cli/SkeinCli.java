@@ -31,6 +31,8 @@ import dev.skein.cli.recovery.RecoverCommand;
 import dev.skein.cli.replay.ReplayCommand;
 import dev.skein.cli.rooms.RoomsCommand;
 import dev.skein.cli.token.TokenCommand;
+import dev.skein.cli.transfer.ExportCommand;
+import dev.skein.cli.transfer.ImportCommand;
 import dev.skein.core.SoftwareVersion;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -123,6 +125,8 @@ public final class SkeinCli implements Runnable {
                         HistoryCommand.class,
                         ChannelsCommand.class,
                         RoomsCommand.class,
+                        ImportCommand.class,
+                        ExportCommand.class,
                         DeleteCommand.class,
                         PurgeCommand.class,
                         EraseUserCommand.class,

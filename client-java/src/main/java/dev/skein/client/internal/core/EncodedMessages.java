@@ -3,12 +3,14 @@ package dev.skein.client.internal.core;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.skein.client.Header;
+import dev.skein.client.Mentions;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Payload;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.MessageBody;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -19,11 +21,13 @@ public final class EncodedMessages {
 
     private final byte[] bytes;
     private final int count;
-    final boolean hasChange;
+    /** Whether a refusal by the shard would concern only these, so that they need a section of their own. */
+    final boolean goesAlone;
+
     final boolean hasId;
 
-    private EncodedMessages(byte[] bytes, int count, boolean hasChange, boolean hasId) {
-        this.hasChange = hasChange;
+    private EncodedMessages(byte[] bytes, int count, boolean goesAlone, boolean hasId) {
+        this.goesAlone = goesAlone;
         this.hasId = hasId;
         this.bytes = bytes;
         this.count = count;
@@ -39,18 +43,18 @@ public final class EncodedMessages {
             throw new UncheckedIOException(wrongSize);
         }
         return new EncodedMessages(
-                bytes, 1, message.change().isPresent(), message.messageId().isPresent());
+                bytes, 1, goesAlone(message), message.messageId().isPresent());
     }
 
     /** Several messages of one channel, in order. */
     public static EncodedMessages of(List<OutgoingMessage> messages) {
         int[] bodySizes = new int[messages.size()];
         int size = 0;
-        boolean hasChange = false;
+        boolean goesAlone = false;
         boolean hasId = false;
         for (int i = 0; i < bodySizes.length; i++) {
             bodySizes[i] = bodySize(messages.get(i));
-            hasChange |= messages.get(i).change().isPresent();
+            goesAlone |= goesAlone(messages.get(i));
             hasId |= messages.get(i).messageId().isPresent();
             size = Math.addExact(size, fieldSize(bodySizes[i]));
         }
@@ -63,7 +67,7 @@ public final class EncodedMessages {
         } catch (IOException wrongSize) {
             throw new UncheckedIOException(wrongSize);
         }
-        return new EncodedMessages(bytes, bodySizes.length, hasChange, hasId);
+        return new EncodedMessages(bytes, bodySizes.length, goesAlone, hasId);
     }
 
     /** One message, for requests that are not sections. */
@@ -124,6 +128,28 @@ public final class EncodedMessages {
         if (message.user().isPresent()) {
             out.writeString(MessageBody.USER_FIELD_NUMBER, message.user().get());
         }
+        threading(message).writeTo(out);
+    }
+
+    private static boolean goesAlone(OutgoingMessage message) {
+        return message.change().isPresent()
+                || message.thread().isPresent()
+                || message.mentions().everybody()
+                || message.time().isPresent();
+    }
+
+    /** The fields that few messages have. */
+    private static MessageBody threading(OutgoingMessage message) {
+        return message.thread().isEmpty()
+                        && message.time().isEmpty()
+                        && message.mentions().equals(Mentions.NONE)
+                ? MessageBody.getDefaultInstance()
+                : MessageBody.newBuilder()
+                        .setThread(message.thread().orElse(0))
+                        .addAllMentions(message.mentions().users())
+                        .setMentionsEverybody(message.mentions().everybody())
+                        .setTimeMs(message.time().map(Instant::toEpochMilli).orElse(0L))
+                        .build();
     }
 
     private static void writeHeader(Header header, CodedOutputStream out) throws IOException {
@@ -141,7 +167,8 @@ public final class EncodedMessages {
     }
 
     private static int bodySize(OutgoingMessage message) {
-        int size = bytesSize(MessageBody.PAYLOAD_FIELD_NUMBER, message.payload());
+        int size = bytesSize(MessageBody.PAYLOAD_FIELD_NUMBER, message.payload())
+                + threading(message).getSerializedSize();
         if (message.messageId().isPresent()) {
             size += CodedOutputStream.computeStringSize(
                     MessageBody.MESSAGE_ID_FIELD_NUMBER, message.messageId().get());

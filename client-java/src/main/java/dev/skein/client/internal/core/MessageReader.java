@@ -4,13 +4,16 @@ import com.google.protobuf.ByteString;
 import dev.skein.client.Author;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.Header;
+import dev.skein.client.Mentions;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
 import dev.skein.client.Position;
+import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.wire.Authors;
+import dev.skein.wire.MessageTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +43,7 @@ public final class MessageReader {
                 channel,
                 new Position(epoch, stored.getSerial()),
                 stored.getShardSerial(),
-                Instant.ofEpochMilli(stored.getTimeMs()),
+                Instant.ofEpochMilli(MessageTimes.of(stored)),
                 stored.getEphemeral(),
                 body.getMessageId().isEmpty() ? Optional.empty() : Optional.of(body.getMessageId()),
                 producer(stored.getProducer()),
@@ -51,7 +54,16 @@ public final class MessageReader {
                 body.hasChange() ? Optional.of(Wire.change(body.getChange())) : Optional.empty(),
                 body.getHeadersCount() == 0 && body.getUser().isEmpty()
                         ? Optional.empty()
-                        : Authors.of(body).map(MessageReader::author));
+                        : Authors.of(body).map(MessageReader::author),
+                Wire.unlessZero(body.getThread()),
+                body.getMentionsCount() == 0 && !body.getMentionsEverybody()
+                        ? Mentions.NONE
+                        : new Mentions(
+                                body.getMentionsList().stream()
+                                        .limit(Limits.MENTIONS_MAX)
+                                        .toList(),
+                                body.getMentionsEverybody()),
+                MessageTimes.isImported(body));
     }
 
     /** @param json whether the namespace requires JSON */
@@ -65,7 +77,13 @@ public final class MessageReader {
                         .map(total -> new FoldedMessage.Reaction(total.getReaction(), total.getCount(), total.getOwn()))
                         .toList(),
                 folded.hasEditor() ? Optional.of(folded.getEditor()) : Optional.empty(),
-                json);
+                json,
+                folded.getReplies() == 0
+                        ? Optional.empty()
+                        : Optional.of(new FoldedMessage.Replies(
+                                folded.getReplies(),
+                                folded.getLastReply(),
+                                Instant.ofEpochMilli(folded.getLastReplyMs()))));
     }
 
     private static Author author(ClientInfo info) {

@@ -56,7 +56,7 @@ public final class PendingPublish {
         this.options = options;
         this.deadlineNanos = deadlineNanos;
         this.result = result;
-        this.alone = messages.hasChange
+        this.alone = messages.goesAlone
                 || options.atomic()
                 || options.ephemeral()
                 || options.expectedLastSerial().isPresent();

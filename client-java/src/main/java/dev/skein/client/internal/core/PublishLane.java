@@ -194,7 +194,7 @@ final class PublishLane {
                 .filter(publish -> !publish.settled && publish.channel.equals(channel))
                 .takeWhile(publish -> publish.lastRequestBefore < refused.requestId
                         && !publish.maybeTaken
-                        && !publish.messages.hasChange
+                        && !publish.messages.goesAlone
                         && !publish.messages.hasId)
                 .toList();
         followers.forEach(publish -> publish.settled = true);

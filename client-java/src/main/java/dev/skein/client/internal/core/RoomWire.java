@@ -24,11 +24,18 @@ public final class RoomWire {
                 .setAction(RoomChanges.action(change.action().name().toLowerCase(Locale.ROOT))
                         .orElse(RoomAction.ROOM_ACTION_UNSPECIFIED))
                 .setUser(change.user())
-                .setMuteMs(change.mute().toMillis());
+                .setMuteMs(change.mute().toMillis())
+                .setExpectedVersion(change.expectedVersion())
+                .setMessage(change.message())
+                .setStayOut(change.own().stayOut());
         RoomChanges.role(change.role().name().toLowerCase(Locale.ROOT)).ifPresent(wire::setRole);
         change.open().ifPresent(wire::setOpen);
         change.hideHistory().ifPresent(wire::setHideHistory);
         change.description().ifPresent(wire::setDescription);
+        change.settings().slowMode().map(Duration::toMillis).ifPresent(wire::setSlowModeMs);
+        change.settings().moderatorsOnly().ifPresent(wire::setModeratorsOnly);
+        change.own().favorite().ifPresent(wire::setFavorite);
+        change.own().silenced().ifPresent(wire::setSilenced);
         return wire.build();
     }
 
@@ -38,8 +45,21 @@ public final class RoomWire {
                 wire.getUser(),
                 role(wire.getRole()),
                 Duration.ofMillis(wire.getMuteMs()),
-                wire.hasOpen() ? Optional.of(wire.getOpen()) : Optional.empty(),
-                wire.hasHideHistory() ? Optional.of(wire.getHideHistory()) : Optional.empty(),
-                wire.hasDescription() ? Optional.of(wire.getDescription()) : Optional.empty());
+                new RoomChange.Settings(
+                        ifSet(wire.hasOpen(), wire.getOpen()),
+                        ifSet(wire.hasHideHistory(), wire.getHideHistory()),
+                        ifSet(wire.hasDescription(), wire.getDescription()),
+                        ifSet(wire.hasSlowModeMs(), Duration.ofMillis(wire.getSlowModeMs())),
+                        ifSet(wire.hasModeratorsOnly(), wire.getModeratorsOnly())),
+                wire.getExpectedVersion(),
+                wire.getMessage(),
+                new RoomChange.Own(
+                        wire.getStayOut(),
+                        ifSet(wire.hasFavorite(), wire.getFavorite()),
+                        ifSet(wire.hasSilenced(), wire.getSilenced())));
+    }
+
+    public static <T> Optional<T> ifSet(boolean set, T value) {
+        return set ? Optional.of(value) : Optional.empty();
     }
 }

@@ -14,6 +14,7 @@ import dev.skein.proto.client.v1.Start;
 import dev.skein.wire.ChangeKinds;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Translates values between the API and the wire. */
 public final class Wire {
@@ -104,5 +105,10 @@ public final class Wire {
                 change.getModerator(),
                 change.getEpoch(),
                 change.hasRoom() ? Optional.of(RoomWire.change(change.getRoom())) : Optional.empty());
+    }
+
+    /** A serial that the wire gives as 0 if there is none. */
+    public static OptionalLong unlessZero(long serial) {
+        return serial == 0 ? OptionalLong.empty() : OptionalLong.of(serial);
     }
 }

@@ -1,9 +1,10 @@
 package dev.skein.client.internal.grpc;
 
+import static dev.skein.client.internal.core.RoomWire.ifSet;
+
 import com.google.common.collect.Maps;
 import dev.skein.client.admin.RoomOptions;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,9 +41,5 @@ final class RoomValues {
                 ifSet(wire.hasCompactAfterMs(), Duration.ofMillis(wire.getCompactAfterMs())),
                 ifSet(wire.hasEphemeralInMemory(), wire.getEphemeralInMemory()),
                 ifSet(wire.hasParticipants(), wire.getParticipants()));
-    }
-
-    private static <T> Optional<T> ifSet(boolean set, T value) {
-        return set ? Optional.of(value) : Optional.empty();
     }
 }

@@ -1,6 +1,8 @@
 package dev.skein.client.internal.rooms;
 
 import dev.skein.client.Change;
+import dev.skein.client.DirectoryPage;
+import dev.skein.client.DirectoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.ParticipantPage;
 import dev.skein.client.ParticipantQuery;
@@ -14,19 +16,24 @@ import dev.skein.client.RoomListWatch;
 import dev.skein.client.RoomPage;
 import dev.skein.client.RoomQuery;
 import dev.skein.client.Rooms;
+import dev.skein.client.Totals;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.stream.ReopeningStreams;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.DescribeRoomRequest;
 import dev.skein.proto.client.v1.DescribeRoomResponse;
+import dev.skein.proto.client.v1.ListDirectoryRequest;
+import dev.skein.proto.client.v1.ListDirectoryResponse;
 import dev.skein.proto.client.v1.ListParticipantsRequest;
 import dev.skein.proto.client.v1.ListParticipantsResponse;
 import dev.skein.proto.client.v1.ListReactionsRequest;
 import dev.skein.proto.client.v1.ListReactionsResponse;
 import dev.skein.proto.client.v1.ListRoomsRequest;
 import dev.skein.proto.client.v1.ListRoomsResponse;
+import dev.skein.proto.client.v1.MarkAllReadResponse;
 import dev.skein.proto.client.v1.RoomsGrpc;
+import dev.skein.proto.client.v1.TotalsRequest;
 import dev.skein.proto.client.v1.WatchRoomsRequest;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -63,10 +70,58 @@ public record RoomRequests(
 
     @Override
     public CompletableFuture<String> openDirect(String namespace, String otherUser) {
+        return directChannel(namespace, otherUser)
+                .thenCompose(channel -> change(channel, RoomChange.of(RoomChange.Action.OPEN_DIRECT, otherUser))
+                        .thenApply(_ -> channel));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> block(String namespace, String otherUser) {
+        return directChannel(namespace, otherUser).thenCompose(channel -> change(channel, RoomChange.ban(otherUser)));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> unblock(String namespace, String otherUser) {
+        return directChannel(namespace, otherUser).thenCompose(channel -> change(channel, RoomChange.unban(otherUser)));
+    }
+
+    private CompletableFuture<String> directChannel(String namespace, String otherUser) {
         Checks.check(!otherUser.isEmpty(), "otherUser", "empty", "a name");
-        return describe(namespace, otherUser)
-                .thenCompose(room -> change(room.channel(), RoomChange.of(RoomChange.Action.OPEN_DIRECT, otherUser))
-                        .thenApply(receipt -> room.channel()));
+        return describe(namespace, otherUser).thenApply(Room::channel);
+    }
+
+    @Override
+    public CompletableFuture<DirectoryPage> directory(DirectoryQuery query) {
+        ListDirectoryRequest request = ListDirectoryRequest.newBuilder()
+                .setNamespace(query.namespace())
+                .setPrefix(query.prefix())
+                .setAfter(query.after())
+                .setLimit(query.limit())
+                .setAll(query.all())
+                .setUser(user)
+                .build();
+        return this.<ListDirectoryResponse>read((stub, answer) -> stub.listDirectory(request, answer))
+                .thenApply(page -> RoomResults.directory(query, page));
+    }
+
+    @Override
+    public CompletableFuture<Totals> totals(String namespace) {
+        return this.<dev.skein.proto.client.v1.Totals>read(
+                        (stub, answer) -> stub.countTotals(ofAllRooms(namespace), answer))
+                .thenApply(sum -> new Totals(
+                        sum.getUnread(), sum.getMentions(), sum.getRooms(), sum.getMoreUnread(), sum.getPartial()));
+    }
+
+    @Override
+    public CompletableFuture<Integer> markAllRead(String namespace) {
+        return this.<MarkAllReadResponse>read((stub, answer) -> stub.markAllRead(ofAllRooms(namespace), answer))
+                .thenCompose(marked -> marked.getMore()
+                        ? markAllRead(namespace).thenApply(rest -> marked.getRooms() + rest)
+                        : CompletableFuture.completedFuture(marked.getRooms()));
+    }
+
+    private TotalsRequest ofAllRooms(String namespace) {
+        return TotalsRequest.newBuilder().setNamespace(namespace).setUser(user).build();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.skein.client.internal.rooms;
 
+import dev.skein.client.DirectoryPage;
+import dev.skein.client.DirectoryQuery;
 import dev.skein.client.ListedRoom;
 import dev.skein.client.Participant;
 import dev.skein.client.Room;
@@ -7,7 +9,9 @@ import dev.skein.client.RoomQuery;
 import dev.skein.client.internal.core.MessageReader;
 import dev.skein.client.internal.core.RoomWire;
 import dev.skein.client.internal.core.Wire;
+import dev.skein.proto.client.v1.ListDirectoryResponse;
 import dev.skein.proto.client.v1.Position;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +31,13 @@ final class RoomResults {
                 room.getParticipants(),
                 room.hasOwn() ? Optional.of(participant(room.getOwn())) : Optional.empty(),
                 unlessEmpty(room.getDirectWith()),
-                Wire.position(position));
+                Wire.position(position),
+                Duration.ofMillis(room.getSlowModeMs()),
+                room.getModeratorsOnly(),
+                room.getVersion(),
+                room.getPinsList(),
+                room.getBlocked(),
+                room.getBlocking());
     }
 
     static Participant participant(dev.skein.proto.client.v1.Participant participant) {
@@ -51,6 +61,16 @@ final class RoomResults {
                 .map(after -> new RoomQuery(query.namespace(), after, query.limit(), query.consistent()));
     }
 
+    static DirectoryPage directory(DirectoryQuery query, ListDirectoryResponse page) {
+        return new DirectoryPage(
+                page.getRoomsList().stream()
+                        .map(each -> room(each, Position.getDefaultInstance()))
+                        .toList(),
+                unlessEmpty(page.getNext())
+                        .map(after -> new DirectoryQuery(
+                                query.namespace(), query.prefix(), after, query.limit(), query.all())));
+    }
+
     static Optional<String> unlessEmpty(String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(text);
     }
@@ -67,6 +87,11 @@ final class RoomResults {
                 listed.getLastMessageOmitted(),
                 listed.getUnread(),
                 listed.getMoreUnread(),
-                listed.getMarkedUnread());
+                listed.getMarkedUnread(),
+                listed.getMentions(),
+                Wire.unlessZero(listed.getFirstMention()),
+                Wire.unlessZero(listed.getFirstMentionThread()),
+                listed.getFavorite(),
+                listed.getSilenced());
     }
 }

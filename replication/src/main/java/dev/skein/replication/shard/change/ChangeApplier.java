@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.replication.TailMessage;
@@ -32,9 +33,11 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
+import dev.skein.wire.WireReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +74,32 @@ public final class ChangeApplier implements RemovalListener {
     public @Nullable Publication check(ChannelKey channel, SectionView section) {
         MessageBody message = MessageFields.decode(section.message(0));
         ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
-        return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, section, message)).verdict();
+        return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, section, message, progress))
+                .verdict();
+    }
+
+    /**
+     * The refusal of a reply or of imported messages, or null. The node has checked that such a section has one channel.
+     *
+     * @param fresh the ordinals of the messages that are no duplicates
+     */
+    public @Nullable Publication checkThreading(ChannelKey channel, SectionView section, IntStream fresh) {
+        WireReader reader = section.reader();
+        long thread = MessageFields.number(MessageBody.THREAD_FIELD_NUMBER, section, 0, reader);
+        boolean isImported = MessageFields.number(MessageBody.TIME_MS_FIELD_NUMBER, section, 0, reader) > 0;
+        if (thread <= 0 && !isImported) {
+            return null;
+        }
+        List<MessageBody> messages =
+                fresh.mapToObj(i -> MessageFields.decode(section.message(i))).toList();
+        ThreadRules rules =
+                new ThreadRules(new ChangeRows(writes, channels.head(channel.toString())), progress.logTime);
+        if (isImported) {
+            Error early = rules.imported(messages);
+            return early == null ? null : new Publication.Postponed(early);
+        }
+        Error orphan = messages.isEmpty() ? null : rules.reply(thread);
+        return orphan == null ? null : new Publication.Denied(orphan);
     }
 
     /** Whether a change is the deletion of a message that is still there. */
@@ -95,7 +123,7 @@ public final class ChangeApplier implements RemovalListener {
         ChannelHead head = channels.head(channel.toString());
         for (int i = 0; i < slice.count(); i++) {
             MessageBody body = MessageFields.decode(section.message(slice.ordinal() + i));
-            Label label = Label.of(channel, section, body);
+            Label label = Label.of(channel, section, body, progress);
             channels.label(head, firstSerial + i, label);
             Located message = new Located(firstSerial + i, label, progress.index, progress.logTime, slice, i);
             dropReplaced(head, message, body.getChange());
@@ -170,10 +198,11 @@ public final class ChangeApplier implements RemovalListener {
     }
 
     private static boolean foldsInto(Label change, long before) {
-        return ChangeIndex.isFolded(change) && change.target() < before;
+        return (ChangeIndex.isFolded(change) && change.target() < before)
+                || (change.thread() != 0 && change.thread() < before);
     }
 
-    /** Whether a removal since the last call has undone a change of an earlier message. It affects no stored state. */
+    /** Whether a removal since the last call has undone a change of an earlier message, or a reply to one. It affects no stored state. */
     public boolean takeUndone() {
         boolean taken = undone;
         undone = false;
@@ -192,6 +221,8 @@ public final class ChangeApplier implements RemovalListener {
     /** Hides what the entry has deleted, and the changes of the messages that its cleanup names. Its runs must be indexed. */
     public void endEntry(@Nullable Cleanup cleanup) {
         for (Deleted each : deleted) {
+            undone = each.cause == RemovalCause.DELETED_BY_CHANGE
+                    && each.messages.getFirst().label().thread() != 0;
             hideAll(channels.head(each.channel), each.messages, each.cause);
         }
         deleted.clear();
@@ -238,11 +269,17 @@ public final class ChangeApplier implements RemovalListener {
     /** Returns how many it removed. */
     private int hideIfExpired(ChannelHead head, long serial) {
         Original original = head.exists() ? new ChangeRows(writes, head).original(serial) : null;
-        if (original == null || original.expiresMillis() > progress.logTime) {
+        if (original == null || (original.expiresMillis() > progress.logTime && !isOldImport(original.message()))) {
             return 0;
-        }
-        deletions.hide(head.channel(), Gaps.of(serial, serial, GapCause.GAP_CAUSE_EXPIRED), RemovalCause.EXPIRED);
+        } // Neither erasure nor subscribers know in advance when an imported message expires.
+        RemovalCause cause = original.expiresMillis() > progress.logTime ? RemovalCause.DELETED : RemovalCause.EXPIRED;
+        deletions.hide(head.channel(), Gaps.of(serial, serial, GapCause.GAP_CAUSE_EXPIRED), cause);
         return 1;
+    }
+
+    private boolean isOldImport(Located message) {
+        long ageMillis = progress.policy.getRetention().getAgeMs();
+        return message.label().isImported() && ageMillis > 0 && progress.logTime - message.shownMillis() >= ageMillis;
     }
 
     /** Returns how many it removed. */

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the derived rows equal to what the labels of the readable messages say. Owned by the apply thread. */
 public record ChangeIndex(PendingWrites writes, Progress progress) {
@@ -61,8 +62,14 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         if (!label.isChange()) {
             Original original = new Original(message, expiresMillis);
             save(rows, original);
-            if (progress.hasLevel(FeatureLevel.CROWDS)) {
+            if (label.thread() != 0) {
+                saveParent(rows, new Replies(writes, rows).add(original));
+            } else if (progress.hasLevel(FeatureLevel.CROWDS)) {
                 new MessageLists(head).add(writes, original);
+            }
+            if (label.isImported()) {
+                GoneQueue.addImported(
+                        writes, GoneQueue.of(head, message.serial(), message.shownMillis()), progress.index);
             }
             if (expiresMillis != Long.MAX_VALUE && hidesExpired()) {
                 GoneQueue.add(writes, GoneQueue.of(head, message.serial(), Math.max(progress.logTime, expiresMillis)));
@@ -131,7 +138,7 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
             Label label = message.label();
             Original target = isFolded(label) && !isPurge ? rows.original(label.target()) : null;
             if (!label.isChange()) {
-                removeOriginal(rows, message.serial()).ifPresent(gone::add);
+                removeOriginal(rows, message).ifPresent(gone::add);
             } else if (target != null && ChangeKinds.isReaction(label.kind())) {
                 boolean before = rows.reaction(label) != null;
                 drop(rows, message);
@@ -151,7 +158,9 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
 
     private void unlist(ChannelHead head, List<Located> messages, boolean isPurge) {
         NavigableSet<Long> serials = new TreeSet<>();
-        messages.stream().filter(each -> !each.label().isChange()).forEach(each -> serials.add(each.serial()));
+        messages.stream()
+                .filter(each -> !each.label().isChange() && each.label().thread() == 0)
+                .forEach(each -> serials.add(each.serial()));
         if (serials.isEmpty() || !progress.hasLevel(FeatureLevel.CROWDS)) {
             return;
         }
@@ -183,14 +192,22 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         }
     }
 
-    private Optional<GoneMessage> removeOriginal(ChangeRows rows, long serial) {
-        byte[] key = rows.originalKey(serial);
+    private Optional<GoneMessage> removeOriginal(ChangeRows rows, Located message) {
+        long serial = message.serial();
+        byte[] key = rows.originalKey(message.label().thread(), serial);
         byte[] row = writes.get(key);
         if (row == null) {
             return Optional.empty();
         }
         writes.remove(key);
         Original original = Original.read(row);
+        new Mentions(rows.head()).remove(writes, original);
+        if (message.label().thread() != 0) {
+            saveParent(rows, new Replies(writes, rows).remove(message));
+        }
+        if (message.label().isImported()) {
+            GoneQueue.removeImported(writes, GoneQueue.of(rows.head(), serial, message.shownMillis()));
+        }
         if ((original.lastChange != 0 || hidesExpired()) && original.expiresMillis() != Long.MAX_VALUE) {
             GoneQueue.remove(writes, GoneQueue.of(rows.head(), serial, original.expiresMillis()));
         }
@@ -224,7 +241,17 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
     }
 
     private void save(ChangeRows rows, Original original) {
-        writes.put(rows.originalKey(original.message().serial()), original.row());
+        Located message = original.message();
+        writes.put(rows.originalKey(message.label().thread(), message.serial()), original.row());
+        if (progress.hasParticipants()) {
+            new Mentions(rows.head()).update(writes, original);
+        }
+    }
+
+    private void saveParent(ChangeRows rows, @Nullable Original parent) {
+        if (parent != null) {
+            save(rows, parent);
+        }
     }
 
     static boolean isFolded(Label label) {

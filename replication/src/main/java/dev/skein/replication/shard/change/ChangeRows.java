@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +39,21 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
     /** A user's reaction to a message. */
     public record Reaction(long target, long hash) {}
 
-    /** The readable message with a serial, which may have expired. Null also for a change. */
+    /** The readable message or reply with a serial, which may have expired. Null also for a change. */
     public @Nullable Original original(long serial) {
-        byte[] row = serial < head.firstReadable() ? null : state.get(originalKey(serial));
+        if (serial < head.firstReadable()) {
+            return null;
+        }
+        byte[] row = state.get(originalKey(0, serial));
+        byte[] parent = row == null ? state.get(parentKey(serial)) : null;
+        row = parent == null ? row : state.get(originalKey(new RowReader(parent).number(), serial));
         return row == null ? null : Original.read(row);
+    }
+
+    /** The same unless it has expired by a time. */
+    public @Nullable Original unexpired(long serial, long nowMillis) {
+        Original original = original(serial);
+        return original == null || original.expiresMillis() <= nowMillis ? null : original;
     }
 
     /** The newest readable message, which may have expired. Null if only a cursor can find it. */
@@ -49,10 +61,40 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
         return original(new MessageLists(head).newestSerial(state));
     }
 
-    /** The {@link Original}s in a range, newest first. */
+    /** The {@link Original}s in a range that are no replies, newest first. */
     public Cursor originals(long first, long last) {
+        return originals(0, first, last, false);
+    }
+
+    /** The {@link Original}s of a thread in a range. Thread 0 has the messages that are no replies. */
+    public Cursor originals(long thread, long first, long last, boolean ascending) {
         long from = Math.max(first, head.firstReadable());
-        return state.descending(originalKey(from), originalKey(Math.max(from, last + 1)));
+        byte[] start = originalKey(thread, from);
+        byte[] end = originalKey(thread, Math.max(from, last + 1));
+        return ascending ? state.ascending(start, end) : state.descending(start, end);
+    }
+
+    /** The first of them in that direction. */
+    public @Nullable Original firstOriginal(long thread, long first, long last, boolean ascending) {
+        try (Cursor rows = originals(thread, first, last, ascending)) {
+            return rows.next() ? Original.read(rows.value()) : null;
+        }
+    }
+
+    /** The serial of the newest reply in a range, of any thread; 0 if there is none. */
+    long newestReply(long first, long last) {
+        long from = Math.max(first, head.firstReadable());
+        try (Cursor rows = state.descending(parentKey(from), parentKey(Math.max(from, last + 1)))) {
+            return rows.next() ? Keys.lastNumber(rows.key()) : 0;
+        }
+    }
+
+    /** The time of the newest readable message or reply; 0 if there is none. */
+    long newestMillis() {
+        return Stream.of(firstOriginal(0, 1, head.lastSerial, false), original(newestReply(1, head.lastSerial)))
+                .mapToLong(newest -> newest == null ? 0 : newest.message().shownMillis())
+                .max()
+                .orElse(0);
     }
 
     /** A readable message's edits and appends after a serial, in order. */
@@ -192,8 +234,16 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
         return byUser(ByteString.EMPTY, OBSOLETE, 0, serial);
     }
 
-    byte[] originalKey(long serial) {
-        return Keys.ofChannel(Keys.ORIGINALS, head.key(), serial);
+    byte[] originalKey(long thread, long serial) {
+        return thread == 0 ? Keys.ofChannel(Keys.ORIGINALS, head.key(), serial) : replyKey(thread, serial);
+    }
+
+    byte[] parentKey(long reply) {
+        return replyKey(0, reply);
+    }
+
+    private byte[] replyKey(long thread, long serial) {
+        return Keys.ofChannel(Keys.REPLIES, head.key(), thread, serial);
     }
 
     /** The rows that hold a change. A deletion has none. */

@@ -82,7 +82,7 @@ record ChangeRules(ChangeRows rows, Progress progress, Change change, Label labe
             return null;
         }
         try (Cursor passed = rows.originals(first, label.target())) {
-            return passed.next() ? null : repeats(marker);
+            return passed.next() || rows.newestReply(first, label.target()) != 0 ? null : repeats(marker);
         }
     }
 

@@ -8,6 +8,8 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import java.nio.ByteBuffer;
@@ -18,7 +20,7 @@ import java.util.function.Predicate;
 /**
  * Reads {@link Keys#GONE}: the messages whose changes must follow them, and from feature level 8 on all that expire,
  * by the time from which they are gone. A row is only a reminder.
- * The leader names it in an entry, and apply checks it. {@link Keys#OBSOLETE} is a queue of the same kind. An instance
+ * The leader names it in an entry, and apply checks it. {@link Keys#OBSOLETE} and {@link Keys#IMPORTED} are queues of the same kind. An instance
  * belongs to one thread.
  */
 public final class GoneQueue {
@@ -29,6 +31,9 @@ public final class GoneQueue {
 
     /** No row has an earlier time, so no cursor passes over the tombstones of finished rows. */
     private long fromMillis;
+
+    /** The last entry that has added imported messages, which can have any time. */
+    private long importIndex;
 
     private final byte table;
     private final int namedMax;
@@ -47,8 +52,22 @@ public final class GoneQueue {
         return new GoneQueue(Keys.OBSOLETE, NAMED_MAX / 4);
     }
 
+    /** The imported messages, by their own times. */
+    public static GoneQueue ofImported() {
+        return new GoneQueue(Keys.IMPORTED, NAMED_MAX);
+    }
+
     /** The first messages that are due by a log time. */
     public List<GoneMessage> due(StoreReader view, long millis) {
+        if (table == Keys.IMPORTED) {
+            byte[] row = view.get(Keys.start(table));
+            if (row == null) {
+                return List.of();
+            }
+            long index = new RowReader(row).number();
+            fromMillis = index == importIndex ? fromMillis : 0;
+            importIndex = index;
+        }
         return find(view, millis, namedMax, any -> true);
     }
 
@@ -64,7 +83,7 @@ public final class GoneQueue {
 
     private List<GoneMessage> find(StoreReader view, long millis, int max, Predicate<GoneMessage> wanted) {
         List<GoneMessage> found = new ArrayList<>();
-        // Apply adds no row before its log time.
+        // Apart from imports, apply adds no row before its log time.
         long earliest = Math.min(millis, Progress.of(view).logTime);
         try (Cursor rows =
                 view.ascending(Keys.numbered(table, Math.min(fromMillis, millis)), Keys.numbered(table, millis + 1))) {
@@ -102,6 +121,15 @@ public final class GoneQueue {
 
     static void removeObsolete(PendingWrites writes, GoneMessage change) {
         writes.remove(key(Keys.OBSOLETE, change));
+    }
+
+    static void addImported(PendingWrites writes, GoneMessage message, long index) {
+        writes.put(key(Keys.IMPORTED, message), new byte[0]);
+        writes.put(Keys.start(Keys.IMPORTED), new RowWriter().number(index).done());
+    }
+
+    static void removeImported(PendingWrites writes, GoneMessage message) {
+        writes.remove(key(Keys.IMPORTED, message));
     }
 
     private static byte[] key(byte table, GoneMessage gone) {

@@ -56,4 +56,9 @@ public record Located(long serial, Label label, long index, long timeMillis, Sli
         long bytes = place == null ? 0 : (long) place.firstBytes() + place.moreBytes();
         return new Run(serial - offset, index, timeMillis, slice.count(), bytes, List.of(slice));
     }
+
+    /** The time that readers are shown. */
+    public long shownMillis() {
+        return label.isImported() ? label.threading().importedMillis() : timeMillis;
+    }
 }

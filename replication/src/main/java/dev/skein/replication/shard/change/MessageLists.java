@@ -2,8 +2,8 @@ package dev.skein.replication.shard.change;
 
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
-import com.google.protobuf.ByteString;
 import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.Threading;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.RowReader;
@@ -27,23 +27,25 @@ record MessageLists(ChannelHead head) {
     private static final int FULL_BYTES = 512;
     private static final long NEWEST = Long.MAX_VALUE;
 
-    /** @param user see {@link #user(ByteString)} */
+    /**
+     * One message that is no reply.
+     *
+     * @param user see {@link Threading#user}
+     * @param expiresMillis 0 for an imported message
+     */
     record Listed(long serial, long user, long expiresMillis) {
 
         static Listed of(Original original) {
             Located message = original.message();
             return new Listed(
-                    message.serial(), MessageLists.user(message.label().user()), original.expiresMillis());
+                    message.serial(),
+                    Threading.user(message.label().user()),
+                    message.label().isImported() ? 0 : original.expiresMillis());
         }
 
         private RowWriter write(RowWriter row) {
             return row.number(serial).fixed(user).number(Long.MAX_VALUE - expiresMillis);
         }
-    }
-
-    /** The start of a label's user; 0 for nobody. */
-    static long user(ByteString label) {
-        return label.isEmpty() ? 0 : label.asReadOnlyByteBuffer().getLong();
     }
 
     /** Adds the channel's next original. */

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.change;
 
+import com.google.common.primitives.ImmutableLongArray;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
@@ -7,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A row of {@link Keys#ORIGINALS}: a message, and the sum of its readable changes. Used by one thread. */
+/** A row of {@link Keys#ORIGINALS} or {@link Keys#REPLIES}: a message, and the sum of its readable changes and replies. Used by one thread. */
 public final class Original {
     private final Located message;
     private final long expiresMillis;
@@ -26,6 +27,13 @@ public final class Original {
 
     /** No change has a higher serial; 0 if there is none. Only a bound, so replicas may differ in it. */
     long lastChange;
+
+    long replies;
+    long lastReply;
+    long lastReplyMillis;
+
+    /** Whom the rows of {@link Mentions} name for it. */
+    ImmutableLongArray indexedMentions = ImmutableLongArray.of();
 
     Original(Located message, long expiresMillis) {
         this.message = message;
@@ -46,12 +54,18 @@ public final class Original {
                 original.reactions.put(row.fixedLong(), row.number());
             }
         }
+        if (row.hasMore()) {
+            original.replies = row.number();
+            original.lastReply = row.number();
+            original.lastReplyMillis = row.number();
+        }
+        original.indexedMentions = original.mentions();
         return original;
     }
 
     byte[] row() {
         RowWriter row = message.write(new RowWriter()).number(Long.MAX_VALUE - expiresMillis);
-        if (lastChange != 0) {
+        if (lastChange != 0 || replies != 0) {
             row.number(lastChange)
                     .number(version)
                     .number(revisions)
@@ -62,6 +76,9 @@ public final class Original {
             }
             row.number(reactions.size());
             reactions.forEach((reaction, users) -> row.fixed(reaction).number(users));
+        }
+        if (replies != 0) {
+            row.number(replies).number(lastReply).number(lastReplyMillis);
         }
         return row.done();
     }
@@ -86,6 +103,30 @@ public final class Original {
 
     public Map<Long, Long> reactions() {
         return reactions;
+    }
+
+    public long replies() {
+        return replies;
+    }
+
+    public long lastReply() {
+        return lastReply;
+    }
+
+    public long lastReplyMillis() {
+        return lastReplyMillis;
+    }
+
+    /** Whom its present text mentions. An imported message mentions nobody, also after an edit. */
+    ImmutableLongArray mentions() {
+        return message.label().isImported()
+                ? ImmutableLongArray.of()
+                : content().label().threading().mentions();
+    }
+
+    void setLastReply(@Nullable Original reply) {
+        lastReply = reply == null ? 0 : reply.message.serial();
+        lastReplyMillis = reply == null ? 0 : reply.message.shownMillis();
     }
 
     /** Takes the next edit or append. */

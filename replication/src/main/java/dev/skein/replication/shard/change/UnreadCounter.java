@@ -12,6 +12,7 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.channel.ReadableMessages;
+import dev.skein.replication.shard.channel.Threading;
 import dev.skein.replication.shard.room.RoomRefusals;
 import dev.skein.replication.shard.room.RoomRows;
 import dev.skein.replication.shard.row.Progress;
@@ -39,7 +40,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         if (!progress.hasParticipants()) {
             return count(head, 0);
         }
-        ParticipantRecord own = new RoomRows(view).participant(channel, user);
+        ParticipantRecord own = new RoomRows(view).own(channel, user);
         return RoomRows.takesPart(own)
                 ? count(head, own.getJoinedSerial())
                 : UnreadCount.newBuilder()
@@ -56,7 +57,7 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
         long read = rows.readThrough(reader);
         long firstUnread = Math.max(Math.max(read + 1, joinedSerial), head.firstReadable());
 
-        Counting counting = new Counting(MessageLists.user(reader));
+        Counting counting = new Counting(Threading.user(reader));
         long unlisted = new MessageLists(head).visit(view, firstUnread, counting::add);
         if (unlisted >= firstUnread) {
             try (Cursor originals = rows.originals(firstUnread, unlisted)) {
@@ -95,7 +96,8 @@ public record UnreadCounter(StoreReader view, Progress progress, String user, in
 
         /** Returns whether the count goes on. */
         boolean add(Listed message) {
-            if (--left < 0) {
+            // Imported messages precede all others, and are not unread.
+            if (message.expiresMillis() == 0 || --left < 0) {
                 return false;
             }
             unread += message.user() == reader || message.expiresMillis() <= progress.logTime ? 0 : 1;

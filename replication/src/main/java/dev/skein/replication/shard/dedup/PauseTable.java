@@ -40,8 +40,8 @@ public final class PauseTable {
     }
 
     /** Starts the pause after a section's message, unless the previous one still lasts. A shorter pause cuts that. */
-    public Optional<Error> start(SectionView section) {
-        long pauseMillis = UnsignedLongs.min(section.pauseMillis(), Limits.PAUSE_MS_MAX);
+    public Optional<Error> start(SectionView section, long wantedMillis) {
+        long pauseMillis = UnsignedLongs.min(wantedMillis, Limits.PAUSE_MS_MAX);
         MessageBody body = MessageFields.decode(section.message(0));
         boolean marker = ChangeKinds.isMarker(body.getChange());
         ByteString hash = hash(section.channel(0), marker, body);

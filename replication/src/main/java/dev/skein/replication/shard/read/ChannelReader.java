@@ -168,7 +168,11 @@ public final class ChannelReader {
     /** Whether the rooms of a section let its author write now. */
     public boolean admits(SectionView section) {
         return !section.byUser()
-                || fromView(view -> RoomTable.denial(new RoomRows(view), section, time.wallMillis()) == null);
+                || fromView(view -> {
+                    Progress progress = Progress.of(view);
+                    progress.advanceTime(time.wallMillis());
+                    return RoomTable.denial(new RoomRows(view), section, progress) == null;
+                });
     }
 
     private <T> T fromView(Function<StoreView, T> read) {

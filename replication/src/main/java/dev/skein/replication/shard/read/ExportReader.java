@@ -314,10 +314,10 @@ final class ExportReader implements ShardExport {
 
     private void addRoom(ChannelState.Builder state) {
         RoomRows rooms = new RoomRows(view);
-        RoomRecord room = progress.hasParticipants() ? rooms.room(state.getChannel()) : null;
+        RoomRecord room = progress.hasParticipants() ? rooms.record(state.getChannel()) : null;
         if (room != null) {
             state.setRoom(room.toBuilder().setActivityMs(rooms.activityMillis(state.getChannel())));
-            lastParticipant = "";
+            lastParticipant = room.getDeleted() ? null : "";
         }
     }
 

@@ -13,6 +13,7 @@ import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.node.v1.FoldedView;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.replication.v1.RoomRecord;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.FoldedViews;
@@ -24,22 +25,24 @@ import dev.skein.replication.shard.change.Original;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.room.RoomRows;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.FoldedQueries;
 import dev.skein.wire.JsonEscapes;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -62,13 +65,14 @@ final class FoldedReader {
     private final Progress progress;
     private final ChannelHead head;
     private final ChangeRows rows;
-    private final List<FoldedMessage> newestFirst = new ArrayList<>();
+    private final NavigableMap<Long, FoldedMessage> messages = new TreeMap<>();
+    private final long firstSerial;
     private final List<String> viewers;
     private final List<Long> serials;
     private final boolean isKept;
 
-    /** What each reaction total of the page stands for, in the page's order. */
-    private final Deque<ChangeRows.Reaction> reactions = new ArrayDeque<>();
+    /** By serial, what each reaction total of a message stands for. */
+    private final Map<Long, List<Long>> reactionHashes = new TreeMap<>();
 
     private final Map<Long, FoldedPage.Folded> bySerial = new HashMap<>();
     private Map<Long, FoldedPage.Folded> known = Map.of();
@@ -102,6 +106,7 @@ final class FoldedReader {
         this.rows = new ChangeRows(view, head);
         this.viewers = wanted.getViewersList();
         this.serials = wanted.getSerialsList();
+        this.firstSerial = Math.max(wanted.getFirstSerial(), head.firstReadable());
         this.isKept = RecentPages.isForNewestPage(wanted);
         progress.advanceTime(wallMillis);
     }
@@ -124,58 +129,115 @@ final class FoldedReader {
             known = earlier.folded();
         }
         FoldedHistoryResponse shared = readMessages();
-        return new FoldedPage(shared, List.copyOf(reactions), bySerial, isLasting);
+        List<ChangeRows.Reaction> reactions = new ArrayList<>();
+        reactionHashes.forEach(
+                (serial, hashes) -> hashes.forEach(hash -> reactions.add(new ChangeRows.Reaction(serial, hash))));
+        return new FoldedPage(shared, reactions, bySerial, isLasting);
     }
 
     private FoldedHistoryResponse readMessages() {
+        FoldedHistoryResponse.Builder page = FoldedHistoryResponse.newBuilder();
         long last = request.getBefore() == 0 ? head.lastSerial : Math.min(head.lastSerial, request.getBefore() - 1);
-        long next = serials.isEmpty() ? readLabelled(last) : readNamed();
-        if (next == 0 && serials.isEmpty()) {
-            next = readUnlabelled(Math.min(last, head.firstLabelled() - 1));
+        if (!serials.isEmpty()) {
+            readNamed();
+        } else if (request.getPinned()) {
+            setBefore(page, readPinned(last));
+        } else if (request.hasAfter()) {
+            setAfter(page, readNewer(Math.max(firstSerial, request.getAfter() + 1), request.getLimit()));
+        } else {
+            if (FoldedQueries.hasAnchor(request)) {
+                long start = new AnchorSearch(rows, request, firstSerial).start();
+                setAfter(page, readNewer(start, request.getLimit() - request.getLimit() / 2));
+                page.setAnchor(messages.isEmpty() ? 0 : messages.firstKey());
+                last = Math.min(last, start - 1);
+            }
+            setBefore(page, readOlder(last));
         }
-        return FoldedHistoryResponse.newBuilder()
-                .addAllMessages(Lists.reverse(newestFirst))
+        return page.addAllMessages(messages.values())
                 .setPosition(Lineage.position(progress.epoch(), head.lastSerial))
-                .setBefore(next < head.firstReadable() ? 0 : next + 1)
                 .build();
     }
 
-    /** Returns the highest serial that the page has no space for, or 0. */
-    private long readLabelled(long last) {
+    private void setBefore(FoldedHistoryResponse.Builder page, long next) {
+        page.setBefore(next < firstSerial ? 0 : next + 1);
+    }
+
+    private static void setAfter(FoldedHistoryResponse.Builder page, long next) {
+        if (next != 0) {
+            page.setAfter(next - 1);
+        }
+    }
+
+    /** Fills the page downwards from a serial. Returns the highest serial that it has no space for, or 0. */
+    private long readOlder(long last) {
+        long next = readLabelled(rows.originals(request.getThread(), firstSerial, last, false), request.getLimit());
+        long lastUnlabelled = Math.min(last, head.firstLabelled() - 1);
+        boolean hasUnlabelled = request.getThread() == 0 && lastUnlabelled >= firstSerial;
+        return next == 0 && hasUnlabelled ? readUnlabelled(lastUnlabelled, true, request.getLimit()) : next;
+    }
+
+    /** The same upwards, until the page has so many messages. */
+    private long readNewer(long first, int size) {
+        long next = request.getThread() == 0 && first < head.firstLabelled() ? readUnlabelled(first, false, size) : 0;
+        return next != 0 && next < head.firstLabelled()
+                ? next
+                : readLabelled(rows.originals(request.getThread(), first, head.lastSerial, true), size);
+    }
+
+    private long readPinned(long last) {
+        RoomRecord room = new RoomRows(view).room(request.getChannel());
+        for (long pin : room == null ? List.<Long>of() : room.getPinsList().reversed()) {
+            Original original = pin < firstSerial || pin > last ? null : rows.unexpired(pin, progress.logTime);
+            if (original != null && (messages.size() == request.getLimit() || !take(new Row(new byte[0], original)))) {
+                return pin;
+            }
+        }
+        return 0;
+    }
+
+    /** Closes the cursor. Returns its first serial that the page has no space for, or 0. */
+    private long readLabelled(Cursor originals, int size) {
         List<Row> page = new ArrayList<>();
         long next = 0;
-        try (Cursor originals = rows.originals(1, last)) {
-            while (next == 0 && originals.next()) {
+        try (originals) {
+            for (int expired = 0; next == 0 && originals.next(); ) {
                 byte[] row = originals.value();
                 Original original = Original.read(row);
                 isLasting &= original.expiresMillis() == Long.MAX_VALUE;
-                if (page.size() >= request.getLimit() || extraReads >= EXTRA_READS_MAX) {
+                if (messages.size() + page.size() >= size || expired >= EXTRA_READS_MAX) {
                     next = original.message().serial();
                 } else if (original.expiresMillis() <= progress.logTime) {
-                    extraReads++;
+                    expired++;
                 } else {
                     page.add(new Row(row, original));
                 }
             }
         }
-        extraReads = 0;
         for (Row row : page) {
-            long serial = row.original.message().serial();
-            if (extraReads >= EXTRA_READS_MAX || readBytes >= READ_BYTES_MAX) {
-                return serial;
-            }
-            FoldedPage.Folded message = foldUnlessKnown(serial, row);
-            if (!take(message.message())) {
-                return serial;
-            }
-            if (row.original.expiresMillis() == Long.MAX_VALUE) {
-                bySerial.put(serial, message);
-            }
-            for (long hash : message.reactions().reversed()) {
-                reactions.addFirst(new ChangeRows.Reaction(serial, hash));
+            if (!take(row)) {
+                return row.original.message().serial();
             }
         }
         return next;
+    }
+
+    /** False if the page has no space for it. */
+    private boolean take(Row row) {
+        if (extraReads >= EXTRA_READS_MAX || readBytes >= READ_BYTES_MAX) {
+            return false;
+        }
+        long serial = row.original.message().serial();
+        FoldedPage.Folded message = foldUnlessKnown(serial, row);
+        if (!take(message.message())) {
+            return false;
+        }
+        if (row.original.expiresMillis() == Long.MAX_VALUE) {
+            bySerial.put(serial, message);
+        }
+        if (!message.reactions().isEmpty()) {
+            reactionHashes.put(serial, message.reactions());
+        }
+        return true;
     }
 
     private FoldedPage.Folded foldUnlessKnown(long serial, Row row) {
@@ -197,15 +259,15 @@ final class FoldedReader {
         }
     }
 
-    /** The reactions and the expiry of the requested messages, whatever their size. Returns 0. */
-    private long readNamed() {
-        for (long serial : Lists.reverse(serials)) {
-            Original original = rows.original(serial);
-            if (original != null && original.expiresMillis() > progress.logTime) {
-                newestFirst.add(outline(original, reactionsByName(original)).build());
+    /** The reactions and the expiry of the requested messages, whatever their size. */
+    private void readNamed() {
+        for (long serial : serials) {
+            Original original = rows.unexpired(serial, progress.logTime);
+            if (original != null) {
+                messages.put(
+                        serial, outline(original, reactionsByName(original)).build());
             }
         }
-        return 0;
     }
 
     private List<Long> reactionsByName(Original original) {
@@ -218,16 +280,19 @@ final class FoldedReader {
     }
 
     /** Like {@link #readLabelled}, for the messages from before changes were enabled. */
-    private long readUnlabelled(long last) {
-        int wanted = request.getLimit() - newestFirst.size();
-        isLasting &= last < head.firstReadable();
-        if (last < head.firstReadable() || wanted == 0) {
-            return last;
+    private long readUnlabelled(long from, boolean backward, int size) {
+        int wanted = size - messages.size();
+        isLasting = false;
+        if (wanted <= 0 || bytesLeft < 0) {
+            return from;
         }
         ChannelQuery query =
-                new ChannelQuery(request.getChannel(), last, true, wanted, bytesLeft, OptionalLong.empty());
+                new ChannelQuery(request.getChannel(), from, backward, wanted, bytesLeft, OptionalLong.empty());
         ChannelPage page = new PageReader(view, entries, query, progress.logTime).read();
         for (TailMessage message : page.messages()) {
+            if (message.serial() >= head.firstLabelled()) {
+                return 0;
+            }
             FoldedMessage plain = FoldedMessage.newBuilder()
                     .setMessage(request.getOutline() ? withOnly(message.serial()) : message.stored())
                     .setVersion(message.serial())
@@ -243,11 +308,16 @@ final class FoldedReader {
     private boolean take(FoldedMessage message) {
         bytesLeft -= message.getSerializedSize()
                 + JsonEscapes.bytes(message.getMessage().getBody().getHeadersList())
-                + JsonEscapes.bytes(message.getKeptHeadersList());
+                + JsonEscapes.bytes(message.getKeptHeadersList())
+                + JsonEscapes.mentionBytes(message.getMessage().getBody());
         for (ReactionTotal total : message.getReactionsList()) {
             bytesLeft -= JsonEscapes.bytes(total.getReactionBytes());
         }
-        return (bytesLeft >= 0 || newestFirst.isEmpty()) && newestFirst.add(message);
+        if (bytesLeft < 0 && !messages.isEmpty()) {
+            return false;
+        }
+        messages.put(message.getMessage().getSerial(), message);
+        return true;
     }
 
     private FoldedView viewOf(String viewer, List<ChangeRows.Reaction> totals) {
@@ -277,7 +347,10 @@ final class FoldedReader {
                 .setEditSerial(content == serial ? 0 : content)
                 .setVersion(original.version())
                 .addAllReactions(Lists.transform(hashes, hash -> total(original, hash)))
-                .setExpiresInMs(expiresIn(original.expiresMillis()));
+                .setExpiresInMs(expiresIn(original.expiresMillis()))
+                .setReplies(original.replies())
+                .setLastReply(original.lastReply())
+                .setLastReplyMs(original.lastReplyMillis());
     }
 
     private static StoredMessage withOnly(long serial) {

@@ -70,10 +70,15 @@ record LastMessage(ChangeRows rows, StoredEntries entries, long nowMillis) {
                 .setShardSerial(placed.shardSerial())
                 .setTimeMs(placed.timeMillis())
                 .setBody(body);
-        if (!fits || folded.build().getSerializedSize() + JsonEscapes.bytes(body.getHeadersList()) > BYTES_MAX) {
+        if (!fits
+                || folded.build().getSerializedSize()
+                                + JsonEscapes.bytes(body.getHeadersList())
+                                + JsonEscapes.mentionBytes(body)
+                        > BYTES_MAX) {
             folded.clearAppends()
                     .getMessageBuilder()
-                    .setBody(MessageBody.newBuilder().setUser(Authors.user(body)));
+                    .setBody(
+                            MessageBody.newBuilder().setUser(Authors.user(body)).setTimeMs(body.getTimeMs()));
             listed.setLastMessageOmitted(true);
         }
     }

@@ -8,6 +8,7 @@ import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.FoldedQueries;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,7 +77,7 @@ public final class RecentPages {
 
     static boolean isForNewestPage(ReadFoldedRequest request) {
         FoldedHistoryRequest page = request.getPage();
-        return page.getBefore() == 0 && !page.getOutline() && request.getSerialsCount() == 0;
+        return FoldedQueries.isNewest(page) && !page.getOutline() && request.getSerialsCount() == 0;
     }
 
     /** The newest page, if it is current. Never waits. */
@@ -129,6 +130,7 @@ public final class RecentPages {
             int parts = each.getAppendsCount()
                     + each.getReactionsCount()
                     + each.getKeptHeadersCount()
+                    + each.getMessage().getBody().getMentionsCount()
                     + each.getMessage().getBody().getHeadersCount();
             bytes += MESSAGE_OVERHEAD_BYTES + PART_OVERHEAD_BYTES * parts;
         }

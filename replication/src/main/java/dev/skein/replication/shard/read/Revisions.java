@@ -5,6 +5,7 @@ import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.wire.Authors;
+import dev.skein.wire.MessageTimes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,8 +32,11 @@ final class Revisions {
         List<Header> kept = new ArrayList<>(folded.getKeptHeadersList());
         body.getHeadersList().stream().filter(Revisions::isAuthor).forEach(kept::add);
         overwrite(kept, edit);
-        body.setPayload(edit.getPayload());
-        folded.setEditedMs(timeMillis).setEditor(Authors.user(edit));
+        body.setPayload(edit.getPayload())
+                .clearMentions()
+                .addAllMentions(edit.getMentionsList())
+                .setMentionsEverybody(edit.getMentionsEverybody());
+        folded.setEditedMs(MessageTimes.of(edit, timeMillis)).setEditor(Authors.user(edit));
     }
 
     /** A publisher's own headers stay with the append, because no limit bounds their sum. */

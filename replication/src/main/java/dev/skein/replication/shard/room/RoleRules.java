@@ -7,6 +7,7 @@ import static dev.skein.proto.client.v1.RoomRole.ROOM_ROLE_OWNER;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.client.v1.RoomRole;
@@ -23,34 +24,59 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a user may write to a room in its present state. Each method returns null, or why not.
  *
+ * @param room null if it does not exist
  * @param own the room's record of the author
+ * @param isCurrent false while a log from below feature level 9 is replayed
  */
-record RoleRules(RoomRows rows, String channel, String author, ParticipantRecord own, long logTime) {
+record RoleRules(
+        RoomRows rows,
+        String channel,
+        String author,
+        @Nullable RoomRecord room,
+        ParticipantRecord own,
+        long logTime,
+        boolean isCurrent) {
 
-    RoleRules(RoomRows rows, String channel, String author, long logTime) {
-        this(rows, channel, author, rows.participant(channel, author), logTime);
+    static RoleRules of(RoomRows rows, String channel, String author, long logTime, boolean isCurrent) {
+        RoomRecord room = rows.room(channel);
+        return new RoleRules(rows, channel, author, room, rows.own(room, channel, author), logTime, isCurrent);
     }
 
-    /** For any message. Its change may be unset. */
+    /** For any message. */
     @Nullable
-    Error denial(Change change) {
+    Error denial(MessageBody message) {
+        Change change = message.getChange();
         if (ChangeKinds.isOfRoom(change)) {
             return denial(change.getRoom());
         }
-        if (!RoomRows.takesPart(own)) {
+        if (room == null || !RoomRows.takesPart(own)) {
             return Mutation.REMOVED_USER_WRITES.isOn() ? null : RoomRefusals.notParticipant(channel);
         }
         boolean takesBack =
                 change.getKind() == ChangeKind.CHANGE_KIND_DELETE || change.getKind() == ChangeKind.CHANGE_KIND_UNREACT;
-        if (isMuted() && !ChangeKinds.isMarker(change) && (!takesBack || change.getModerator())) {
-            return RoomRefusals.muted(channel, own.getMutedUntilMs());
+        Error silenced = ChangeKinds.isMarker(change) || (takesBack && !change.getModerator()) ? null : silenced();
+        if (silenced != null) {
+            return silenced;
         }
         if (ChangeKinds.isKnown(change.getKind()) && change.getTarget() < RoomRows.firstSerial(own)) {
-            return Errors.of(
-                    Reason.REASON_PERMISSION_DENIED,
-                    Checks.text("change.target", change.getTarget(), "a serial from after this user joined"));
+            return hidden("change.target", change.getTarget());
         }
-        return change.getModerator() ? atLeast(ROOM_ROLE_MODERATOR) : null;
+        Error denied = isCurrent && ChangeKinds.hasPayload(change) ? mayWrite(room, message) : null;
+        return denied == null && change.getModerator() ? atLeast(ROOM_ROLE_MODERATOR) : denied;
+    }
+
+    private @Nullable Error mayWrite(RoomRecord room, MessageBody text) {
+        if (text.getThread() != 0 && text.getThread() < RoomRows.firstSerial(own)) {
+            return hidden("thread", text.getThread());
+        }
+        if (room.getDirect()
+                && room.getParticipants() < 2
+                && !text.hasChange()
+                && !RoomChanges.isDirect(channel, author, author)
+                && rows.participants(channel, "", 2).size() < 2) {
+            return RoomRefusals.conflict("channel", channel, "a conversation that has its other user; open it again");
+        }
+        return room.getModeratorsOnly() || text.getMentionsEverybody() ? atLeast(ROOM_ROLE_MODERATOR) : null;
     }
 
     private @Nullable Error denial(RoomChange change) {
@@ -61,7 +87,10 @@ record RoleRules(RoomRows rows, String channel, String author, ParticipantRecord
         if (action == RoomAction.ROOM_ACTION_CREATE || action == RoomAction.ROOM_ACTION_OPEN_DIRECT) {
             return null;
         }
-        RoomRecord room = rows.room(channel);
+        boolean blocks = action == RoomAction.ROOM_ACTION_BAN || action == RoomAction.ROOM_ACTION_UNBAN;
+        if (blocks && isCurrent && RoomChanges.isDirect(channel)) {
+            return mayBlock(change.getUser());
+        }
         boolean joins = action == RoomAction.ROOM_ACTION_JOIN;
         if (room == null || !(RoomRows.takesPart(own) || (joins && room.getOpen()))) {
             return RoomRefusals.notParticipant(channel);
@@ -69,10 +98,11 @@ record RoleRules(RoomRows rows, String channel, String author, ParticipantRecord
         if (RoomChanges.isOfAuthor(action)) {
             return null;
         }
-        if (room.getDirect() && (action == RoomAction.ROOM_ACTION_BAN || action == RoomAction.ROOM_ACTION_UNBAN)) {
+        if (room.getDirect() && blocks) {
             return mayBlock(change.getUser());
         }
-        return isMuted() ? RoomRefusals.muted(channel, own.getMutedUntilMs()) : mayManage(room, change);
+        Error silenced = silenced();
+        return silenced == null ? mayManage(room, change) : silenced;
     }
 
     private @Nullable Error mayManage(RoomRecord room, RoomChange change) {
@@ -88,6 +118,13 @@ record RoleRules(RoomRows rows, String channel, String author, ParticipantRecord
                     yield atLeast(ROOM_ROLE_OWNER);
                 }
                 yield atLeast(room.getOpen() ? ROOM_ROLE_MEMBER : ROOM_ROLE_MODERATOR);
+            }
+            case ROOM_ACTION_DELETE, ROOM_ACTION_HAND_OVER -> atLeast(ROOM_ROLE_OWNER);
+            case ROOM_ACTION_PIN, ROOM_ACTION_UNPIN -> {
+                if (change.getMessage() < RoomRows.firstSerial(own)) {
+                    yield hidden("change.room.message", change.getMessage());
+                }
+                yield room.getDirect() ? null : atLeast(ROOM_ROLE_MODERATOR);
             }
             case ROOM_ACTION_SET_ROLE -> maySetRole(change);
             case ROOM_ACTION_REMOVE, ROOM_ACTION_MUTE, ROOM_ACTION_BAN, ROOM_ACTION_UNBAN ->
@@ -107,7 +144,7 @@ record RoleRules(RoomRows rows, String channel, String author, ParticipantRecord
     }
 
     private @Nullable Error mayBlock(String user) {
-        return !user.equals(author) && channel.endsWith(":" + RoomChanges.directName(author, user))
+        return !user.equals(author) && RoomChanges.isDirect(channel, author, user)
                 ? null
                 : RoomRefusals.conflict("user", user, "the other user of this conversation");
     }
@@ -128,7 +165,16 @@ record RoleRules(RoomRows rows, String channel, String author, ParticipantRecord
                 : RoomRefusals.role(RoomChanges.word(own.getRole()), "at least " + RoomChanges.word(needed));
     }
 
-    private boolean isMuted() {
-        return own.getMutedUntilMs() > logTime;
+    /** A participant can be banned only in a direct conversation. */
+    private @Nullable Error silenced() {
+        if (own.getBanned()) {
+            return RoomRefusals.blocked(channel);
+        }
+        return own.getMutedUntilMs() > logTime ? RoomRefusals.muted(channel, own.getMutedUntilMs()) : null;
+    }
+
+    private static Error hidden(String field, long serial) {
+        return Errors.of(
+                Reason.REASON_PERMISSION_DENIED, Checks.text(field, serial, "a serial from after this user joined"));
     }
 }

@@ -37,7 +37,11 @@ public final class RoomRefusals {
                 Map.of("until_ms", Long.toString(untilMillis)));
     }
 
-    static Error conflict(String name, String value, String expected) {
+    static Error blocked(String channel) {
+        return Errors.of(Reason.REASON_MUTED, "the other user of " + channel + " has blocked this one");
+    }
+
+    public static Error conflict(String name, String value, String expected) {
         return Errors.of(Reason.REASON_ROOM_CONFLICT, Checks.text(name, Printable.excerpt(value), expected));
     }
 

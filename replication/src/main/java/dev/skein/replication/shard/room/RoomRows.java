@@ -2,20 +2,25 @@ package dev.skein.replication.shard.room;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import dev.skein.proto.client.v1.RoomRole;
+import dev.skein.proto.node.v1.RankedRoom;
 import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.proto.replication.v1.RoomRecord;
+import dev.skein.proto.replication.v1.RoomRecordOrBuilder;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of the tables of rooms, and lookups in them. */
@@ -35,6 +40,12 @@ public record RoomRows(StoreReader state) {
     /** Rooms whose description the user has written. */
     static final byte DESCRIBED = 4;
 
+    /** Of the nameless user, from feature level 9 on: the open rooms. */
+    static final byte OPEN = 5;
+
+    /** Likewise: the deleted rooms that still have records of participants. */
+    static final byte CLEARING = 6;
+
     private static final byte[] NOTHING = {};
 
     public static boolean takesPart(ParticipantRecord user) {
@@ -43,6 +54,14 @@ public record RoomRows(StoreReader state) {
 
     public static boolean moderates(ParticipantRecord user) {
         return user.getRoleValue() >= RoomRole.ROOM_ROLE_MODERATOR_VALUE;
+    }
+
+    static boolean owns(ParticipantRecord user) {
+        return user.getRole() == RoomRole.ROOM_ROLE_OWNER;
+    }
+
+    public static long version(RoomRecordOrBuilder room) {
+        return room.getUpdates() + 1;
     }
 
     /** The first serial that a user may read; 0 if they are no participant. */
@@ -54,11 +73,17 @@ public record RoomRows(StoreReader state) {
     }
 
     public @Nullable RoomRecord room(String channel) {
+        RoomRecord room = record(channel);
+        return room == null || room.getDeleted() ? null : room;
+    }
+
+    /** The same, or else what is left of a deleted room. */
+    public @Nullable RoomRecord record(String channel) {
         byte[] row = state.get(key(Keys.ROOMS, channel));
         return row == null ? null : parse(RoomRecord.parser(), row);
     }
 
-    /** Log time of the last original message; 0 if there was none. */
+    /** The time of the last message that is no change or reply; 0 if there was none. */
     public long activityMillis(String channel) {
         return number(state.get(key(Keys.ROOM_ACTIVITY, channel)));
     }
@@ -67,6 +92,42 @@ public record RoomRows(StoreReader state) {
     public ParticipantRecord participant(String channel, String user) {
         byte[] row = state.get(participantKey(channel, user));
         return row == null ? ParticipantRecord.getDefaultInstance() : parse(ParticipantRecord.parser(), row);
+    }
+
+    /** The same, unless it is left over from a deleted room. Whatever admits a user asks this. */
+    public ParticipantRecord own(String channel, String user) {
+        return own(room(channel), channel, user);
+    }
+
+    /** The same for a caller that has read the room. */
+    public ParticipantRecord own(@Nullable RoomRecord room, String channel, String user) {
+        return room == null ? ParticipantRecord.getDefaultInstance() : participant(channel, user);
+    }
+
+    boolean isClearing(String channel) {
+        return state.get(userKey("", CLEARING, channel)) != null;
+    }
+
+    /** The names of the first open rooms, or of all rooms, that have a prefix and follow a name. */
+    public List<String> directory(String prefix, String after, boolean all, int max) {
+        byte[] table = all ? Keys.start(Keys.ROOMS) : userKey("", OPEN, "");
+        byte[] first = Bytes.concat(table, prefix.getBytes(UTF_8));
+        byte[] next = Bytes.concat(table, after.getBytes(UTF_8), new byte[] {1});
+        byte[] end = Bytes.concat(first, new byte[] {-1});
+        List<String> found = new ArrayList<>();
+        if (Arrays.compareUnsigned(next, end) >= 0) {
+            return found;
+        }
+        try (Cursor rows = state.ascending(Arrays.compareUnsigned(first, next) > 0 ? first : next, end)) {
+            while (found.size() < max && rows.next()) {
+                if (!all) {
+                    found.add(text(rows.key(), table.length));
+                } else if (!parse(RoomRecord.parser(), rows.value()).getDeleted()) {
+                    found.add(Keys.headChannel(rows.key()));
+                }
+            }
+        }
+        return found;
     }
 
     /** The first records after a name, each with its user. No user has the empty name. */
@@ -99,25 +160,39 @@ public record RoomRows(StoreReader state) {
         return userKey(user, INVITATIONS, Long.toHexString(invitation));
     }
 
-    /**
-     * Passes on each of a user's rooms, with the log time at which they joined.
-     *
-     * @param withFormer also every other room that keeps something of the user. A room may then come twice
-     */
-    public void forEachRoom(String user, boolean withFormer, ObjLongConsumer<String> room) {
-        forEachRoom(user, PRESENT, withFormer ? FORMER : PRESENT, room);
-        if (withFormer) {
-            forEachRoom(user, DESCRIBED, DESCRIBED, room);
-        }
+    /** A user's rooms by name, each with the time at which they joined as its activity. */
+    public List<RankedRoom> roomsOf(String user) {
+        return roomsOf(user, PRESENT, Integer.MAX_VALUE);
     }
 
-    private void forEachRoom(String user, int firstPart, int lastPart, ObjLongConsumer<String> room) {
-        byte[] from = userKey(user, firstPart, "");
-        try (Cursor rows = state.ascending(from, userKey(user, lastPart + 1, ""))) {
-            while (rows.next()) {
-                room.accept(text(rows.key(), from.length), number(rows.value()));
+    /** Some of the rooms that keep anything of a user. A room may come twice. */
+    public List<RankedRoom> knowing(String user, int max) {
+        return Stream.of(PRESENT, FORMER, DESCRIBED)
+                .flatMap(part -> roomsOf(user, part, max).stream())
+                .limit(max)
+                .toList();
+    }
+
+    List<RankedRoom> roomsOf(String user, int part, int max) {
+        byte[] from = userKey(user, part, "");
+        List<RankedRoom> found = new ArrayList<>();
+        try (Cursor rows = state.ascending(from, userKey(user, part + 1, ""))) {
+            while (found.size() < max && rows.next()) {
+                RowReader row = new RowReader(rows.value());
+                found.add(RankedRoom.newBuilder()
+                        .setChannel(text(rows.key(), from.length))
+                        .setActivityMs(row.number())
+                        .setFavorite(row.hasMore())
+                        .build());
             }
         }
+        return found;
+    }
+
+    /** A row of a user's rooms. */
+    static byte[] indexRow(ParticipantRecord user) {
+        RowWriter row = new RowWriter().number(user.getJoinedMs());
+        return (user.getFavorite() ? row.number(1) : row).done();
     }
 
     static byte[] key(byte table, String channel) {

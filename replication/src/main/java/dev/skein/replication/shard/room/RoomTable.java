@@ -7,27 +7,32 @@ import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.RoomActivity;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ParticipantRecord;
+import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RoomRecord;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.shard.change.ChangeRows;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.RemovalCause;
 import dev.skein.replication.shard.channel.RemovalListener;
 import dev.skein.replication.shard.channel.TrimmedRun;
 import dev.skein.replication.shard.dedup.Publication;
-import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
-import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.MessageTimes;
 import dev.skein.wire.ReceiptRuns;
+import dev.skein.wire.RoomChanges;
 import dev.skein.wire.SectionView;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,15 +40,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What apply does in a namespace with participants. It checks each user's section at its place in the log, so a user
- * who is removed at one serial writes nothing after it. A message costs one read and one write here, however many
+ * who is removed at one serial writes nothing after it. A message costs a few reads and one write here, however many
  * participants its room has. Owned by the apply thread.
  */
 public final class RoomTable implements RemovalListener {
+
+    /** Participants whom a deletion removes at once, and then each entry of cleanup. */
+    private static final int CLEARED_MAX = 1_024;
 
     private final PendingWrites writes;
     private final Progress progress;
     private final ChannelTable channels;
     private final RoomRows rows;
+    private final RoomWriter writer;
+
+    /** The messages of the rooms that the present entry has deleted. */
+    private final List<Removal> purges = new ArrayList<>(0);
 
     /** Of the present batch. It affects no stored state. */
     private final Set<RoomActivity> activity = new LinkedHashSet<>();
@@ -53,35 +65,52 @@ public final class RoomTable implements RemovalListener {
         this.progress = progress;
         this.channels = channels;
         this.rows = new RoomRows(writes);
+        this.writer = new RoomWriter(writes, progress);
     }
 
     /** Why a user may not write a section, or null. All its messages have one author, and a change comes alone. */
-    public static @Nullable Error denial(RoomRows rows, SectionView section, long timeMillis) {
+    public static @Nullable Error denial(RoomRows rows, SectionView section, Progress progress) {
         MessageBody body = MessageFields.decode(section.message(0));
         String author = Authors.user(body);
         Error denied = null;
         for (int part = 0; denied == null && part < section.parts(); part++) {
-            denied = new RoleRules(rows, section.channel(part), author, timeMillis).denial(body.getChange());
+            denied = RoleRules.of(
+                            rows,
+                            section.channel(part),
+                            author,
+                            progress.logTime,
+                            progress.hasLevel(FeatureLevel.SAFE_DEFAULTS))
+                    .denial(body);
         }
         return denied;
     }
 
     /** A refusal, or the receipt of a room change without effect. Null if the section is to go on. */
     public @Nullable Publication check(SectionView section) {
-        Error denied = section.byUser() ? denial(rows, section, progress.logTime) : null;
+        Error denied = section.byUser() ? denial(rows, section, progress) : null;
         if (denied != null) {
             return new Publication.Postponed(denied);
         }
         if (!isRoomChange(section)) {
             return null;
         }
+        if (!isCurrent()
+                && RoomChanges.needsLevel9(
+                        MessageFields.decode(section.message(0)).getChange().getRoom())) {
+            return new Publication.Postponed(Refusals.changesPending());
+        }
         long last = channels.lastSerial(section.channel(0));
         try {
-            if (!edit(section, last + 1).changesNothing()) {
+            RoomDraft draft = edit(section, last + 1);
+            if (draft.changesRoom() || !draft.changedParticipants().isEmpty()) {
                 return null;
             }
         } catch (ReplicationException refused) {
-            return new Publication.Postponed(refused.error());
+            // Clients expect these to use their sequence, as they do for a change of a message.
+            Reason reason = refused.error().getReason();
+            return reason == Reason.REASON_VERSION_CONFLICT || reason == Reason.REASON_TARGET_NOT_FOUND
+                    ? new Publication.Denied(refused.error())
+                    : new Publication.Postponed(refused.error());
         }
         ReceiptRuns receipts = new ReceiptRuns(progress.epoch());
         receipts.add(last, progress.shardSerial, progress.logTime, true);
@@ -104,20 +133,37 @@ public final class RoomTable implements RemovalListener {
     /** Whether slow mode spares a section. */
     public boolean isOfModerator(SectionView section) {
         MessageBody body = MessageFields.decode(section.message(0));
-        return !body.hasChange() && RoomRows.moderates(rows.participant(section.channel(0), Authors.user(body)));
+        return ChangeKinds.addsText(body.getChange())
+                && RoomRows.moderates(rows.participant(section.channel(0), Authors.user(body)));
     }
 
-    /** A section that has passed {@link #check} has added messages to a channel, from this serial on. */
-    public void stored(String channel, SectionView section, long serial) {
+    /** The longest pause that the own slow mode of a section's rooms asks of its author; 0 if none does. */
+    public long slowModeMillis(SectionView section) {
+        long longest = 0;
+        for (int part = 0; section.byUser() && !section.ephemeral() && part < section.parts(); part++) {
+            RoomRecord room = rows.room(section.channel(part));
+            if (room != null && room.getSlowModeMs() > longest) {
+                MessageBody body = MessageFields.decode(section.message(0));
+                boolean isSpared = !ChangeKinds.addsText(body.getChange())
+                        || RoomRows.moderates(rows.participant(section.channel(part), Authors.user(body)));
+                longest = isSpared ? longest : room.getSlowModeMs();
+            }
+        }
+        return longest;
+    }
+
+    /** A section that has passed {@link #check} has added messages to a channel. */
+    public void stored(TailSlice slice) {
+        String channel = slice.channel().toString();
+        SectionView section = slice.section();
         if (!MessageFields.hasChange(section, 0)) {
-            setActivity(channel, progress.logTime);
-            note(channel, "");
+            added(channel, slice);
             return;
         }
         MessageBody body = MessageFields.decode(section.message(0));
         ChangeKind kind = body.getChange().getKind();
         if (kind == ChangeKind.CHANGE_KIND_ROOM) {
-            write(channel, edit(section, serial));
+            write(edit(section, slice.serial()));
         } else if (kind == ChangeKind.CHANGE_KIND_READ) {
             marked(channel, Authors.user(body));
         } else if (ChangeKinds.isRevision(kind)) {
@@ -127,25 +173,29 @@ public final class RoomTable implements RemovalListener {
 
     /** Takes a record of a restore, whose channel ends at this serial and time. A room's own record comes first. */
     public void restore(ChannelState state, long lastSerial, long lastMillis) {
-        String channel = state.getChannel();
-        RoomRecord stored = rows.room(channel);
-        if (stored == null && !state.hasRoom()) {
-            return;
-        }
-        RoomRecord.Builder room =
-                stored == null ? state.getRoom().toBuilder().clearActivityMs().clearParticipants() : stored.toBuilder();
-        for (ParticipantRecord user : state.getParticipantsList()) {
-            ParticipantRecord restored = user.toBuilder()
-                    .clearUser()
-                    .setJoinedSerial(Math.min(user.getJoinedSerial(), lastSerial + 1))
-                    .build();
-            room.setParticipants(room.getParticipants() + put(channel, user.getUser(), restored));
-        }
-        put(channel, room.build());
-        long activityMillis = Math.min(state.getRoom().getActivityMs(), lastMillis);
-        if (activityMillis != 0) {
-            setActivity(channel, activityMillis);
-        }
+        writer.restore(state, lastSerial, lastMillis);
+    }
+
+    /** The shard has reached feature level 9. */
+    public void upgrade() {
+        writer.indexOpenRooms();
+    }
+
+    /** The messages of the rooms that were deleted since the last call. The caller removes them. */
+    public List<Removal> takePurges() {
+        List<Removal> taken = List.copyOf(purges);
+        purges.clear();
+        return taken;
+    }
+
+    /** Whether {@link #sweep} has work. */
+    public boolean isClearing() {
+        return progress.hasParticipants() && writer.isClearing();
+    }
+
+    /** Removes some participants of deleted rooms. */
+    public void sweep(long max) {
+        writer.sweep((int) Math.min(max, CLEARED_MAX));
     }
 
     /** What has changed in users' lists since the last call. */
@@ -180,101 +230,79 @@ public final class RoomTable implements RemovalListener {
         }
     }
 
-    private RoomEdit edit(SectionView section, long serial) {
-        MessageBody body = MessageFields.decode(section.message(0));
-        return new RoomEdit(rows, progress, section.channel(0), serial, body, section.byUser());
+    private boolean isCurrent() {
+        return progress.hasLevel(FeatureLevel.SAFE_DEFAULTS);
     }
 
-    private void write(String channel, RoomEdit edit) {
-        if (edit.changesRoom()) {
-            put(channel, edit.room());
+    private void added(String channel, TailSlice slice) {
+        note(channel, "");
+        if (!isCurrent()) {
+            writer.setActivity(channel, progress.logTime);
+            return;
+        }
+        for (int i = slice.count() - 1; i >= 0; i--) {
+            MessageBody body = MessageFields.decode(slice.section().message(slice.ordinal() + i));
+            if (body.getThread() == 0) {
+                writer.setActivity(channel, MessageTimes.of(body, progress.logTime));
+                break;
+            }
+        }
+        if (RoomChanges.isDirect(channel)) {
+            RoomDraft draft = new RoomDraft(rows, progress, channel, slice.serial(), progress.logTime);
+            DirectEdit.bringBack(draft);
+            if (!draft.changedParticipants().isEmpty()) {
+                write(draft);
+            }
+        }
+    }
+
+    private RoomDraft edit(SectionView section, long serial) {
+        MessageBody body = MessageFields.decode(section.message(0));
+        String channel = section.channel(0);
+        long millis = Math.min(progress.logTime, MessageTimes.of(body, progress.logTime));
+        RoomDraft draft = new RoomDraft(rows, progress, channel, serial, millis);
+        ChangeRows messages = new ChangeRows(writes, channels.head(channel));
+        new RoomEdit(draft, body, section.byUser()).plan(pin -> messages.unexpired(pin, progress.logTime) != null);
+        return draft;
+    }
+
+    private void write(RoomDraft draft) {
+        String channel = draft.channel;
+        if (draft.changesRoom()) {
+            writer.put(channel, draft.room.build());
             note(channel, "");
         }
-        edit.participants().forEach((user, record) -> {
-            if (put(channel, user, record) != 0 || takesPart(record)) {
+        draft.changedParticipants().forEach((user, record) -> {
+            if (writer.put(channel, user, record) != 0 || takesPart(record)) {
                 note(channel, user);
             }
         });
+        if (draft.room.getDirect()) {
+            // Each user's entry shows whether they have blocked the other.
+            note(channel, "");
+        }
+        if (draft.room.getDeletedSerial() == draft.serial) {
+            writer.setActivity(channel, 0);
+            writer.clear(channel, CLEARED_MAX);
+            purges.add(Removal.newBuilder()
+                    .setChannel(channel)
+                    .setFirstSerial(1)
+                    .setLastSerial(draft.serial - 1)
+                    .build());
+        }
     }
 
     private void marked(String channel, String user) {
         ParticipantRecord record = rows.participant(channel, user);
         if (record.getMarkedUnread()) {
-            put(channel, user, record.toBuilder().clearMarkedUnread().build());
+            writer.put(channel, user, record.toBuilder().clearMarkedUnread().build());
         }
         if (takesPart(record)) {
             note(channel, user);
         }
     }
 
-    private void put(String channel, RoomRecord room) {
-        if (progress.hasLevel(FeatureLevel.SAFE_DEFAULTS)) {
-            RoomRecord before = rows.room(channel);
-            if (before != null && !before.getDescribedBy().isEmpty()) {
-                writes.remove(RoomRows.userKey(before.getDescribedBy(), RoomRows.DESCRIBED, channel));
-            }
-            if (!room.getDescribedBy().isEmpty()) {
-                writes.put(RoomRows.userKey(room.getDescribedBy(), RoomRows.DESCRIBED, channel), row(0));
-            }
-        }
-        put(RoomRows.key(Keys.ROOMS, channel), room.toByteArray());
-    }
-
-    /** Replaces a record in both tables. Returns by how much the number of participants has changed. */
-    private int put(String channel, String user, ParticipantRecord record) {
-        ParticipantRecord before = rows.participant(channel, user);
-        byte[] key = RoomRows.participantKey(channel, user);
-        if (!before.equals(ParticipantRecord.getDefaultInstance())) {
-            writes.remove(key);
-            writes.remove(indexKey(channel, user, before));
-        }
-        if (!record.equals(ParticipantRecord.getDefaultInstance())) {
-            put(key, record.toByteArray());
-            writes.put(indexKey(channel, user, record), row(record.getJoinedMs()));
-        }
-        int more = (takesPart(record) ? 1 : 0) - (takesPart(before) ? 1 : 0);
-        if (more != 0) {
-            setCount(RoomRows.userKey(user, RoomRows.COUNT, ""), rows.roomCount(user) + more);
-        }
-        if (before.getInvitation() != record.getInvitation()) {
-            countInvitation(user, before.getInvitation(), -1);
-            countInvitation(user, record.getInvitation(), 1);
-        }
-        return more;
-    }
-
-    private void countInvitation(String user, long invitation, int more) {
-        if (invitation != 0) {
-            setCount(RoomRows.invitationKey(user, invitation), rows.invitationCount(user, invitation) + more);
-        }
-    }
-
-    private void setCount(byte[] key, long count) {
-        if (count == 0) {
-            writes.remove(key);
-        } else {
-            writes.put(key, row(count));
-        }
-    }
-
-    private void setActivity(String channel, long millis) {
-        writes.put(RoomRows.key(Keys.ROOM_ACTIVITY, channel), row(millis));
-    }
-
-    private void put(byte[] key, byte[] value) {
-        writes.put(key, value);
-        progress.digest.add(Arrays.hashCode(value));
-    }
-
     private void note(String channel, String user) {
         activity.add(RoomActivity.newBuilder().setChannel(channel).setUser(user).build());
-    }
-
-    private static byte[] indexKey(String channel, String user, ParticipantRecord record) {
-        return RoomRows.userKey(user, takesPart(record) ? RoomRows.PRESENT : RoomRows.FORMER, channel);
-    }
-
-    private static byte[] row(long number) {
-        return new RowWriter().number(number).done();
     }
 }

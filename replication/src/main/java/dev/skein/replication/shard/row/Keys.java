@@ -115,6 +115,18 @@ public final class Keys {
     /** Channel name, last serial to a list of original messages: see {@code MessageLists}. Derived from labels. */
     public static final byte MESSAGE_LISTS = 'l';
 
+    /**
+     * Channel name, parent, serial to the state of a reply, as in {@link #ORIGINALS}; with the parent 0 to its parent.
+     * From level 9 on and derived from labels, like the next two.
+     */
+    public static final byte REPLIES = 'j';
+
+    /** Channel name, hash of a user, serial to a mention: see {@code Mentions}. */
+    public static final byte MENTIONS = 'm';
+
+    /** Time, serial, channel name: an imported message, for retention by age. See {@code GoneQueue}. */
+    public static final byte IMPORTED = 'n';
+
     /** Hash of a channel and a user to the time of their last message, and the end of their pause. From level 8 on. */
     public static final byte PAUSES = 'p';
 
@@ -192,6 +204,17 @@ public final class Keys {
         byte[] key = Arrays.copyOf(head, head.length + Long.BYTES);
         key[0] = table;
         return ByteBuffer.wrap(key).putLong(head.length, number).array();
+    }
+
+    /** The same with two numbers. */
+    public static byte[] ofChannel(byte table, byte[] head, long first, long second) {
+        return ofChannel(
+                table,
+                head,
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(first)
+                        .putLong(second)
+                        .array());
     }
 
     /** A key of two numbers. */

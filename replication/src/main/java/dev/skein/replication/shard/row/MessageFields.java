@@ -85,17 +85,22 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
 
     /** Only the time to live. */
     public static long ttlMillis(SectionView section, int ordinal, WireReader reader) {
+        return number(MessageBody.TTL_MS_FIELD_NUMBER, section, ordinal, reader);
+    }
+
+    /** Only one field that holds a number. */
+    public static long number(int field, SectionView section, int ordinal, WireReader reader) {
         section.body(ordinal, reader);
-        long ttl = 0;
+        long number = 0;
         try {
             for (int tag = reader.tag(); tag != 0; tag = reader.tag()) {
-                if (tag == TTL_TAG) {
-                    ttl = reader.varint();
+                if (tag == (field << 3 | WireFormat.WIRETYPE_VARINT)) {
+                    number = reader.varint();
                 } else {
                     reader.skip(tag);
                 }
             }
-            return ttl;
+            return number;
         } catch (IOException notAMessageBody) {
             return 0;
         }

@@ -11,12 +11,12 @@ import dev.skein.proto.client.v1.Delivery;
 import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
-import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.edge.v1.ClientInfo;
+import dev.skein.server.gateway.protocol.ApiRoomChanges;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
-import dev.skein.wire.RoomChanges;
+import dev.skein.wire.MessageTimes;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.Base64;
@@ -128,7 +128,7 @@ final class Batch {
         json.writeNumberProperty("serial", message.getSerial());
         json.writeNumberProperty("shardSerial", message.getShardSerial());
         json.writeStringProperty(
-                "time", Instant.ofEpochMilli(message.getTimeMs()).toString());
+                "time", Instant.ofEpochMilli(MessageTimes.of(message)).toString());
         json.writeStringProperty("messageId", body.getMessageId().isEmpty() ? null : body.getMessageId());
         if (!body.getKey().isEmpty()) {
             json.writeStringProperty("key", body.getKey());
@@ -140,6 +140,7 @@ final class Batch {
         if (body.hasChange()) {
             writeChange(json, body.getChange());
         }
+        writeThreading(json, body);
         writeHeaders(json, body.getHeadersList());
         writeBytes(json, body.getPayload());
     }
@@ -151,35 +152,27 @@ final class Batch {
         json.writeStringProperty("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
         json.writeBooleanProperty("moderator", change.getModerator());
         if (change.hasRoom()) {
-            writeRoomChange(json, change.getRoom());
+            json.writeName("room");
+            json.writeRawValue(ApiRoomChanges.json(change.getRoom()).toStringUtf8());
         }
         json.writeEndObject();
     }
 
-    /** With the gateway's names. */
-    private static void writeRoomChange(JsonGenerator json, RoomChange change) {
-        json.writeObjectPropertyStart("room");
-        json.writeStringProperty("action", RoomChanges.word(change.getAction()));
-        if (!change.getUser().isEmpty()) {
-            json.writeStringProperty("user", change.getUser());
+    /** Only what is set. */
+    private static void writeThreading(JsonGenerator json, MessageBody body) {
+        if (body.getThread() != 0) {
+            json.writeNumberProperty("thread", body.getThread());
         }
-        if (RoomChanges.isKnown(change.getRole())) {
-            json.writeStringProperty("role", RoomChanges.word(change.getRole()));
+        if (body.getMentionsCount() > 0) {
+            json.writeName("mentions");
+            json.writeArray(body.getMentionsList().toArray(String[]::new), 0, body.getMentionsCount());
         }
-        if (change.getMuteMs() != 0) {
-            json.writeNumberProperty("mute_ms", change.getMuteMs());
+        if (body.getMentionsEverybody()) {
+            json.writeBooleanProperty("mentionsEverybody", true);
         }
-        if (change.hasOpen()) {
-            json.writeBooleanProperty("open", change.getOpen());
+        if (MessageTimes.isImported(body)) {
+            json.writeBooleanProperty("imported", true);
         }
-        if (change.hasHideHistory()) {
-            json.writeBooleanProperty("hide_history", change.getHideHistory());
-        }
-        if (!change.getDescription().isEmpty()) {
-            json.writeName("description");
-            json.writeRawValue(change.getDescription());
-        }
-        json.writeEndObject();
     }
 
     private static void writeAuthor(JsonGenerator json, ClientInfo author) {

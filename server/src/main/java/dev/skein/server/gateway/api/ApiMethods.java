@@ -5,6 +5,7 @@ import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
+import dev.skein.proto.edge.v1.ApiDirectoryRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
@@ -17,6 +18,7 @@ import dev.skein.proto.edge.v1.ApiRefreshRequest;
 import dev.skein.proto.edge.v1.ApiRoomRequest;
 import dev.skein.proto.edge.v1.ApiRoomsRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
+import dev.skein.proto.edge.v1.ApiTotalsRequest;
 import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.HistoryRequest;
@@ -174,6 +176,24 @@ final class ApiMethods {
                 () -> rooms(caller)
                         .list(request, request.getUser())
                         .thenApply(page -> RoomMethods.written(page, caller)));
+    }
+
+    CompletableFuture<ApiAnswer> directory(Caller caller, ApiDirectoryRequest request) {
+        return read(
+                new ChangeRights(caller).mayCover(request.getNamespace(), request.getPrefix(), request.getUser()),
+                () -> rooms(caller).directory(request, request.getUser()));
+    }
+
+    CompletableFuture<ApiAnswer> totals(Caller caller, ApiTotalsRequest request) {
+        return read(
+                new ChangeRights(caller).mayCover(request.getNamespace(), "", request.getUser()),
+                () -> rooms(caller).totals(request.getNamespace(), request.getUser()));
+    }
+
+    CompletableFuture<ApiAnswer> markAllRead(Caller caller, ApiTotalsRequest request) {
+        return read(
+                new ChangeRights(caller).mayCover(request.getNamespace(), "", request.getUser()),
+                () -> rooms(caller).markAllRead(request.getNamespace(), request.getUser()));
     }
 
     private RoomMethods rooms(Caller caller) {

@@ -167,7 +167,11 @@ final class ApiPublishes {
                 .setPayload(payload)
                 .setKey(request.getKey())
                 .setTtlMs(request.getTtlMs())
-                .setUser(request.getUser());
+                .setUser(request.getUser())
+                .setThread(request.getThread())
+                .addAllMentions(request.getMentionsList())
+                .setMentionsEverybody(request.getMentionsEverybody())
+                .setTimeMs(request.getTime());
         if (request.hasChange()) {
             body.setChange(ApiChanges.parse(request.getChange()));
         }

@@ -157,8 +157,7 @@ public final class ClientPortHooks implements ChannelHooks {
             client.publish(
                     hook,
                     caller.user(),
-                    ApiChanges.forHook(channel, message.getPayload(), message.getChange())
-                            .setMessageId(identify(channel, message)),
+                    ApiChanges.forHook(channel, message).setMessageId(identify(channel, message)),
                     outcome -> {
                         if (outcome instanceof HookOutcome.Approved approval) {
                             approved.accept(
@@ -198,7 +197,7 @@ public final class ClientPortHooks implements ChannelHooks {
                             message.getIdByUser() && result.getIdempotencyKey().isEmpty())
                     .build();
             return new ChannelHooks.Approval(
-                    Publications.withTags(Publications.withChange(body, message.getChange()), result.getTagsMap()),
+                    Publications.withTags(Publications.withContext(body, message), result.getTagsMap()),
                     result.getSkipHistory());
         }
 

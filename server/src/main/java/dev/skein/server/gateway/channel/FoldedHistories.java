@@ -12,6 +12,7 @@ import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.FoldedJson;
 import dev.skein.server.peer.Requester;
+import dev.skein.wire.FoldedQueries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,22 +21,29 @@ import java.util.concurrent.CompletableFuture;
 public record FoldedHistories(EdgeParts parts, Requester requester) {
     public CompletableFuture<FoldedJson> page(ApiFoldedHistoryRequest request, String user) {
 
-        FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder()
+        FoldedHistoryRequest.Builder page = FoldedHistoryRequest.newBuilder()
                 .setChannel(PrivateChannels.normalize(request.getChannel()))
                 .setBefore(request.getBefore())
                 .setLimit(request.getLimit())
                 .setLocal(request.getLocal())
                 .setIncludes(request.getIncludes())
                 .setOutline(request.getOutline())
-                .setUser(user)
-                .build();
+                .setAround(request.getAround())
+                .setAtMs(request.getAt())
+                .setFirstUnread(request.getFirstUnread())
+                .setThread(request.getThread())
+                .setPinned(request.getPinned())
+                .setUser(user);
+        if (request.hasAfter()) {
+            page.setAfter(request.getAfter());
+        }
         return parts.folded()
                 .onBehalfOf(requester)
-                .page(page, EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
+                .page(page.build(), EdgeLimits.HISTORY_MAX, EdgeLimits.ANSWER_BYTES_MAX)
                 .thenApply(read -> new FoldedJson(
                         read,
                         request.getOutline(),
-                        request.getBefore() == 0 && parts.folded().hasReplicaOf(page.getChannel())));
+                        FoldedQueries.isNewest(page) && parts.folded().hasReplicaOf(page.getChannel())));
     }
 
     /** Counts the channels that remain of a read, and reports the refused ones. */

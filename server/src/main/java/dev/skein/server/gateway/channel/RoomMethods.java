@@ -2,10 +2,15 @@ package dev.skein.server.gateway.channel;
 
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.DescribeRoomRequest;
+import dev.skein.proto.client.v1.ListDirectoryRequest;
 import dev.skein.proto.client.v1.ListParticipantsRequest;
 import dev.skein.proto.client.v1.ListReactionsRequest;
 import dev.skein.proto.client.v1.ListRoomsRequest;
 import dev.skein.proto.client.v1.ListRoomsResponse;
+import dev.skein.proto.client.v1.TotalsRequest;
+import dev.skein.proto.edge.v1.ApiDirectoryRequest;
+import dev.skein.proto.edge.v1.ApiDirectoryResult;
+import dev.skein.proto.edge.v1.ApiMarkAllReadResult;
 import dev.skein.proto.edge.v1.ApiParticipantsRequest;
 import dev.skein.proto.edge.v1.ApiParticipantsResult;
 import dev.skein.proto.edge.v1.ApiReactionsRequest;
@@ -14,11 +19,13 @@ import dev.skein.proto.edge.v1.ApiRoomRequest;
 import dev.skein.proto.edge.v1.ApiRoomResult;
 import dev.skein.proto.edge.v1.ApiRoomsRequest;
 import dev.skein.proto.edge.v1.ApiRoomsResult;
+import dev.skein.proto.edge.v1.ApiTotalsResult;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.ApiRooms;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.messaging.room.RoomReads;
+import dev.skein.server.messaging.room.RoomTotals;
 import dev.skein.server.peer.Requester;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +92,33 @@ public record RoomMethods(EdgeParts parts, Requester requester) {
                 .build());
     }
 
+    public CompletableFuture<ApiDirectoryResult> directory(ApiDirectoryRequest request, String user) {
+        return reads().directory(ListDirectoryRequest.newBuilder()
+                        .setNamespace(request.getNamespace())
+                        .setPrefix(request.getPrefix())
+                        .setAfter(request.getAfter())
+                        .setLimit(request.getLimit())
+                        .setAll(request.getAll())
+                        .setUser(user)
+                        .build())
+                .thenApply(ApiRooms::directory);
+    }
+
+    public CompletableFuture<ApiTotalsResult> totals(String namespace, String user) {
+        return new RoomTotals(reads(), parts.publishing())
+                .count(ofAllRooms(namespace, user))
+                .thenApply(ApiRooms::totals);
+    }
+
+    public CompletableFuture<ApiMarkAllReadResult> markAllRead(String namespace, String user) {
+        return new RoomTotals(reads(), parts.publishing())
+                .markAllRead(ofAllRooms(namespace, user))
+                .thenApply(marked -> ApiMarkAllReadResult.newBuilder()
+                        .setRooms(marked.getRooms())
+                        .setMore(marked.getMore())
+                        .build());
+    }
+
     /** A page as far as the caller may see it. Call it on the caller's loop. */
     public static ApiRoomsResult written(ListRoomsResponse page, @Nullable Caller caller) {
         return ApiRoomsResult.newBuilder()
@@ -103,6 +137,10 @@ public record RoomMethods(EdgeParts parts, Requester requester) {
                 .setDirectWith(request.getDirectWith())
                 .setUser(user)
                 .build();
+    }
+
+    private static TotalsRequest ofAllRooms(String namespace, String user) {
+        return TotalsRequest.newBuilder().setNamespace(namespace).setUser(user).build();
     }
 
     private RoomReads reads() {

@@ -8,6 +8,7 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.FoldedMessage;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.ReactionTotal;
 import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.edge.v1.ApiAppend;
@@ -50,11 +51,15 @@ public final class ApiChanges {
                 .build();
     }
 
-    /** What a publish hook is asked about a message, whose change may be unset. */
-    public static HookRequest.Builder forHook(String channel, ByteString data, Change change) {
-        HookRequest.Builder request =
-                HookRequest.newBuilder().setChannel(channel).setData(data);
-        return ChangeKinds.isKnown(change.getKind()) ? request.setChange(written(change)) : request;
+    /** What a publish hook is asked about a message. */
+    public static HookRequest.Builder forHook(String channel, MessageBody message) {
+        HookRequest.Builder request = HookRequest.newBuilder()
+                .setChannel(channel)
+                .setData(message.getPayload())
+                .setThread(message.getThread())
+                .addAllMentions(message.getMentionsList())
+                .setMentionsEverybody(message.getMentionsEverybody());
+        return message.hasChange() ? request.setChange(written(message.getChange())) : request;
     }
 
     /** A change as hooks and feeds show it. */
@@ -91,7 +96,11 @@ public final class ApiChanges {
     }
 
     static ApiFoldedHistoryResult.Builder withoutMessages(FoldedHistoryResponse page) {
-        return ApiFoldedHistoryResult.newBuilder()
+        ApiFoldedHistoryResult.Builder written = ApiFoldedHistoryResult.newBuilder();
+        if (page.hasAfter()) {
+            written.setAfter(page.getAfter());
+        }
+        return written.setAnchor(page.getAnchor())
                 .setOffset(page.getPosition().getSerial())
                 .setEpoch(Publications.epoch(page.getPosition().getEpoch()))
                 .setBefore(page.getBefore())
@@ -106,6 +115,9 @@ public final class ApiChanges {
                 .setVersion(message.getVersion() == serial ? 0 : message.getVersion())
                 .setEditOffset(message.getEditSerial())
                 .setAppends(message.getAppendCount() + message.getAppendsCount())
+                .setReplies(message.getReplies())
+                .setLastReply(message.getLastReply())
+                .setLastReplyTime(message.getLastReplyMs())
                 .setExpiresInMs(message.getExpiresInMs());
         for (ReactionTotal total : message.getReactionsList()) {
             outline.putReactions(total.getReaction(), total.getCount());
@@ -139,6 +151,9 @@ public final class ApiChanges {
                 Publications.forApi(Publications.of(message.getMessage(), epoch), Codecs.JSON).toBuilder()
                         .setVersion(message.getVersion())
                         .setEdited(message.getEditedMs())
+                        .setReplies(message.getReplies())
+                        .setLastReply(message.getLastReply())
+                        .setLastReplyTime(message.getLastReplyMs())
                         .setEditOffset(message.getEditSerial())
                         .setExpiresInMs(message.getExpiresInMs());
         if (message.hasEditor()) {

@@ -2,15 +2,19 @@ package dev.skein.server.gateway.protocol;
 
 import com.google.common.collect.Lists;
 import dev.skein.proto.client.v1.DescribeRoomResponse;
+import dev.skein.proto.client.v1.ListDirectoryResponse;
 import dev.skein.proto.client.v1.ListParticipantsResponse;
 import dev.skein.proto.client.v1.ListedRoom;
 import dev.skein.proto.client.v1.Participant;
 import dev.skein.proto.client.v1.Room;
+import dev.skein.proto.client.v1.Totals;
+import dev.skein.proto.edge.v1.ApiDirectoryResult;
 import dev.skein.proto.edge.v1.ApiListedRoom;
 import dev.skein.proto.edge.v1.ApiParticipant;
 import dev.skein.proto.edge.v1.ApiParticipantsResult;
 import dev.skein.proto.edge.v1.ApiRoom;
 import dev.skein.proto.edge.v1.ApiRoomResult;
+import dev.skein.proto.edge.v1.ApiTotalsResult;
 import dev.skein.wire.RoomChanges;
 import java.util.List;
 
@@ -36,6 +40,22 @@ public final class ApiRooms {
                 .build();
     }
 
+    public static ApiDirectoryResult directory(ListDirectoryResponse page) {
+        ApiDirectoryResult.Builder written = ApiDirectoryResult.newBuilder().setNext(page.getNext());
+        page.getRoomsList().forEach(each -> written.addRooms(room(each)));
+        return written.build();
+    }
+
+    public static ApiTotalsResult totals(Totals totals) {
+        return ApiTotalsResult.newBuilder()
+                .setUnread(totals.getUnread())
+                .setMentions(totals.getMentions())
+                .setRooms(totals.getRooms())
+                .setMoreUnread(totals.getMoreUnread())
+                .setPartial(totals.getPartial())
+                .build();
+    }
+
     public static List<ApiListedRoom> listed(List<ListedRoom> rooms) {
         return rooms.stream().map(ApiRooms::listed).toList();
     }
@@ -49,6 +69,11 @@ public final class ApiRooms {
                 .setUnread(listed.getUnread())
                 .setMoreUnread(listed.getMoreUnread())
                 .setMarkedUnread(listed.getMarkedUnread())
+                .setMentions(listed.getMentions())
+                .setFirstMention(listed.getFirstMention())
+                .setFirstMentionThread(listed.getFirstMentionThread())
+                .setFavorite(listed.getFavorite())
+                .setSilenced(listed.getSilenced())
                 .setOffset(listed.getPosition().getSerial())
                 .setEpoch(Publications.epoch(epoch));
         if (listed.hasLastMessage()) {
@@ -65,7 +90,13 @@ public final class ApiRooms {
                 .setDirect(room.getDirect())
                 .setDescription(room.getDescriptionBytes())
                 .setParticipants(room.getParticipants())
-                .setDirectWith(room.getDirectWith());
+                .setDirectWith(room.getDirectWith())
+                .setSlowModeMs(room.getSlowModeMs())
+                .setModeratorsOnly(room.getModeratorsOnly())
+                .setVersion(room.getVersion())
+                .addAllPins(room.getPinsList())
+                .setBlocked(room.getBlocked())
+                .setBlocking(room.getBlocking());
         return room.hasOwn() ? written.setOwn(participant(room.getOwn())) : written;
     }
 

@@ -36,6 +36,9 @@ record PublicationJson(JsonGenerator out) {
         tags("kept_tags", publication.getKeptTagsMap());
         number("expires_in_ms", publication.getExpiresInMs());
         number("edit_offset", publication.getEditOffset());
+        number("replies", publication.getReplies());
+        number("last_reply", publication.getLastReply());
+        number("last_reply_time", publication.getLastReplyTime());
         out.writeEndObject();
     }
 

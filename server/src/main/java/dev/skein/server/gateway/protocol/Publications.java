@@ -14,10 +14,12 @@ import dev.skein.replication.TailMessage;
 import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.MessageTimes;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Messages in the protocol's words, and the other way. */
 public final class Publications {
@@ -32,6 +34,10 @@ public final class Publications {
     private static final String FOR_ALL_TAG = "skein-edge-moderator";
 
     private static final String BASE64_TAG = "skein-edge-base64";
+    private static final String THREAD_TAG = "skein-edge-thread";
+    private static final String MENTIONS_TAG = "skein-edge-mentions";
+    private static final String EVERYBODY_TAG = "skein-edge-everybody";
+    private static final String IMPORTED_TAG = "skein-edge-imported";
 
     /** A larger payload is left out of its tag, because it would exceed what may be queued for a client. */
     private static final int BASE64_BYTES_MAX = 512 << 10;
@@ -47,7 +53,8 @@ public final class Publications {
         Publication.Builder publication = Publication.newBuilder()
                 .setData(payload(stored.getBody()))
                 .setKey(stored.getBody().getKey())
-                .setTime(stored.getTimeMs());
+                .setTime(MessageTimes.of(stored));
+        tagThreading(stored.getBody(), publication);
         if (!stored.getEphemeral()) {
             publication.setOffset(stored.getSerial());
         }
@@ -163,11 +170,13 @@ public final class Publications {
                 .build();
     }
 
-    /** The same message with a change, unless that is unset. */
-    public static MessageBody withChange(MessageBody body, Change change) {
-        return ChangeKinds.isKnown(change.getKind())
-                ? body.toBuilder().setChange(change).build()
-                : body;
+    /** The same message with the change, the thread and the mentions of another. */
+    public static MessageBody withContext(MessageBody body, MessageBody other) {
+        MessageBody.Builder both = body.toBuilder()
+                .setThread(other.getThread())
+                .addAllMentions(other.getMentionsList())
+                .setMentionsEverybody(other.getMentionsEverybody());
+        return (other.hasChange() ? both.setChange(other.getChange()) : both).build();
     }
 
     /** The same message with these tags as further headers. */
@@ -215,6 +224,21 @@ public final class Publications {
         }
         if (ChangeKinds.clearsReaction(change)) {
             publication.putTags(FOR_ALL_TAG, "true");
+        }
+    }
+
+    private static void tagThreading(MessageBody body, Publication.Builder publication) {
+        if (body.getThread() != 0) {
+            publication.putTags(THREAD_TAG, Long.toString(body.getThread()));
+        }
+        if (body.getMentionsCount() > 0) {
+            publication.putTags(MENTIONS_TAG, JsonMapper.shared().writeValueAsString(body.getMentionsList()));
+        }
+        if (body.getMentionsEverybody()) {
+            publication.putTags(EVERYBODY_TAG, "true");
+        }
+        if (MessageTimes.isImported(body)) {
+            publication.putTags(IMPORTED_TAG, "true");
         }
     }
 }

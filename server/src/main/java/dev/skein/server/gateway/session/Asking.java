@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.HistoryResult;
 import dev.skein.proto.edge.v1.HookResult;
@@ -156,8 +157,11 @@ final class Asking {
         if (!passesBeforeHook(request)) {
             return;
         }
-        Change change = asStored(channel, request.change());
-        var message = ApiChanges.forHook(channel, request.data(), change).setEphemeral(request.ephemeral());
+        MessageBody.Builder body = request.context().toBuilder().setPayload(request.data());
+        if (request.isChange()) {
+            body.setChange(asStored(channel, request.change()));
+        }
+        var message = ApiChanges.forHook(channel, body.build()).setEphemeral(request.ephemeral());
         Numbering numbering = request.numbering();
         if (numbering != null) {
             message.setMessageId(numbering.messageId());

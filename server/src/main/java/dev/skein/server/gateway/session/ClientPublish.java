@@ -2,6 +2,7 @@ package dev.skein.server.gateway.session;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.edge.v1.PublishRequest;
 import dev.skein.proto.edge.v1.PublishResult;
@@ -11,14 +12,13 @@ import dev.skein.proto.edge.v1.RpcPublishResult;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.gateway.protocol.Publications;
-import dev.skein.wire.ChangeKinds;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A publish of a gateway client: the protocol's own command, or {@code skein.publish}.
  *
  * @param channel as the client wrote it
- * @param change the default instance for an ordinary message
+ * @param context a body with only its change, thread and mentions
  * @param numbering null if the client cannot retry it
  */
 record ClientPublish(
@@ -27,17 +27,30 @@ record ClientPublish(
         String channel,
         ByteString data,
         boolean ephemeral,
-        Change change,
+        MessageBody context,
         @Nullable Numbering numbering) {
 
     static ClientPublish of(int commandId, PublishRequest request) {
         return new ClientPublish(
-                commandId, false, request.getChannel(), request.getData(), false, Change.getDefaultInstance(), null);
+                commandId,
+                false,
+                request.getChannel(),
+                request.getData(),
+                false,
+                MessageBody.getDefaultInstance(),
+                null);
     }
 
     /** @throws IllegalArgumentException if a field is invalid */
     static ClientPublish of(int commandId, RpcPublishRequest request, String user) {
         ByteString data = JsonFields.bytes("b64data", request.getData(), request.getB64Data());
+        MessageBody.Builder context = MessageBody.newBuilder()
+                .setThread(request.getThread())
+                .addAllMentions(request.getMentionsList())
+                .setMentionsEverybody(request.getMentionsEverybody());
+        if (request.hasChange()) {
+            context.setChange(ApiChanges.parse(request.getChange()));
+        }
         boolean numbered = !request.getProducer().isEmpty() || request.getSequence() != 0;
         return new ClientPublish(
                 commandId,
@@ -45,16 +58,21 @@ record ClientPublish(
                 request.getChannel(),
                 data,
                 request.getEphemeral(),
-                request.hasChange() ? ApiChanges.parse(request.getChange()) : Change.getDefaultInstance(),
+                context.build(),
                 numbered ? Numbering.of(request, user, data) : null);
     }
 
     ClientPublish withData(ByteString rewritten) {
-        return new ClientPublish(commandId, byRpc, channel, rewritten, ephemeral, change, numbering);
+        return new ClientPublish(commandId, byRpc, channel, rewritten, ephemeral, context, numbering);
+    }
+
+    /** The default instance for an ordinary message. */
+    Change change() {
+        return context.getChange();
     }
 
     boolean isChange() {
-        return ChangeKinds.isKnown(change.getKind());
+        return context.hasChange();
     }
 
     Reply reply(Receipt receipt) {

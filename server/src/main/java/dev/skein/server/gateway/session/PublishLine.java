@@ -67,6 +67,8 @@ final class PublishLine {
         boolean goesAlone() {
             return isEphemeral()
                     || request.isChange()
+                    || request.context().getThread() != 0
+                    || request.context().getMentionsEverybody()
                     || (approval != null && !approval.getIdempotencyKey().isEmpty());
         }
     }
@@ -192,9 +194,9 @@ final class PublishLine {
             boolean needsId = each.request.numbering() != null
                     || !(each.isEphemeral() || ChangeKinds.isMarker(each.request.change()));
             String messageId = needsId ? each.messageId : "";
-            MessageBody body = Publications.withChange(
+            MessageBody body = Publications.withContext(
                     Publications.body(each.request.data(), session.client().info(channel), messageId),
-                    each.request.change());
+                    each.request.context());
             messages.addMessages(
                     each.approval == null
                             ? body

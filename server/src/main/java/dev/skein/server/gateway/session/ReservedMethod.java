@@ -22,6 +22,9 @@ enum ReservedMethod {
     PARTICIPANTS("skein.participants"),
     REACTIONS("skein.reactions"),
     ROOMS("skein.rooms"),
+    DIRECTORY("skein.directory"),
+    TOTALS("skein.totals"),
+    MARK_ALL_READ("skein.mark_all_read"),
     WATCH_ROOMS("skein.watch_rooms"),
     GATEWAYS("skein.gateways"),
     PING("skein.ping");

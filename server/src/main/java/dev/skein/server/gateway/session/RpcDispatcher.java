@@ -5,11 +5,13 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.proto.edge.v1.ApiDirectoryRequest;
 import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiParticipantsRequest;
 import dev.skein.proto.edge.v1.ApiReactionsRequest;
 import dev.skein.proto.edge.v1.ApiRoomRequest;
 import dev.skein.proto.edge.v1.ApiRoomsRequest;
+import dev.skein.proto.edge.v1.ApiTotalsRequest;
 import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.RPCRequest;
@@ -78,6 +80,21 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking, Sessi
                     rooms.list(
                             commandId,
                             ReservedMethod.read(request, ApiRoomsRequest.newBuilder())
+                                    .build());
+                case DIRECTORY ->
+                    rooms.directory(
+                            commandId,
+                            ReservedMethod.read(request, ApiDirectoryRequest.newBuilder())
+                                    .build());
+                case TOTALS ->
+                    rooms.totals(
+                            commandId,
+                            ReservedMethod.read(request, ApiTotalsRequest.newBuilder())
+                                    .build());
+                case MARK_ALL_READ ->
+                    rooms.markAllRead(
+                            commandId,
+                            ReservedMethod.read(request, ApiTotalsRequest.newBuilder())
                                     .build());
                 case WATCH_ROOMS ->
                     rooms.watch(

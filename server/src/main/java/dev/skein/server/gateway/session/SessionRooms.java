@@ -6,15 +6,18 @@ import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.RoomListUpdate;
 import dev.skein.proto.client.v1.WatchRoomsRequest;
+import dev.skein.proto.edge.v1.ApiDirectoryRequest;
 import dev.skein.proto.edge.v1.ApiParticipantsRequest;
 import dev.skein.proto.edge.v1.ApiReactionsRequest;
 import dev.skein.proto.edge.v1.ApiRoomRequest;
 import dev.skein.proto.edge.v1.ApiRoomsRequest;
+import dev.skein.proto.edge.v1.ApiTotalsRequest;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.edge.v1.RoomListPush;
 import dev.skein.proto.edge.v1.RpcWatchRoomsRequest;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
@@ -26,6 +29,7 @@ import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.room.RoomListSink;
 import dev.skein.server.messaging.room.RoomReads;
+import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +91,21 @@ final class SessionRooms {
                 page -> reply(commandId, RoomMethods.written(page, caller)));
     }
 
+    void directory(int commandId, ApiDirectoryRequest request) {
+        String user = reader(request.getUser());
+        cover(commandId, request.getNamespace(), request.getPrefix(), methods -> methods.directory(request, user));
+    }
+
+    void totals(int commandId, ApiTotalsRequest request) {
+        String user = user(request.getUser());
+        cover(commandId, request.getNamespace(), "", methods -> methods.totals(request.getNamespace(), user));
+    }
+
+    void markAllRead(int commandId, ApiTotalsRequest request) {
+        String user = user(request.getUser());
+        cover(commandId, request.getNamespace(), "", methods -> methods.markAllRead(request.getNamespace(), user));
+    }
+
     void watch(int commandId, RpcWatchRoomsRequest request) {
         stop(request.getNamespace());
         try {
@@ -135,6 +154,27 @@ final class SessionRooms {
                 new PartialRead<>(List.of(channel)),
                 true,
                 () -> read.apply(methods()),
+                result -> reply(commandId, result));
+    }
+
+    /** A call on all rooms with a prefix. Without access control, clients take part in nothing. */
+    private <T extends Message> void cover(
+            int commandId, String namespace, String prefix, Function<RoomMethods, CompletableFuture<T>> call) {
+        Caller caller = session.credential().caller();
+        Error denied = caller == null
+                ? Errors.of(
+                        Reason.REASON_PERMISSION_DENIED,
+                        Checks.text("user", "none", "one with a token, on a node with access control"))
+                : new ChangeRights(caller).mayCover(namespace, prefix, "");
+        if (denied != null) {
+            session.client().refuse(commandId, Refusal.of(denied));
+            return;
+        }
+        asking.readAll(
+                commandId,
+                new PartialRead<>(List.of()),
+                true,
+                () -> call.apply(methods()),
                 result -> reply(commandId, result));
     }
 

@@ -3,6 +3,7 @@ package dev.skein.server.messaging.fanout;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.TailBatch;
@@ -39,7 +40,7 @@ final class RoomPasses {
             continueAfter(batch.epoch(), each.ephemeral() ? each.serial() : each.serial() - 1);
             if (!each.ephemeral() && each.serial() > lastSerial) {
                 lastSerial = each.serial();
-                endPassesOfRemoved(each);
+                endPassesOfRemoved(batch.channel(), each);
             }
         }
     }
@@ -62,12 +63,18 @@ final class RoomPasses {
         }
     }
 
-    private void endPassesOfRemoved(TailMessage message) {
+    private void endPassesOfRemoved(String channel, TailMessage message) {
         if (byUser == null || Mutation.REMOVED_USER_READS.isOn()) {
             return;
         }
         MessageBody body = message.stored().getBody();
-        if (RoomChanges.expels(body.getChange().getRoom().getAction())) {
+        RoomAction action = body.getChange().getRoom().getAction();
+        if (action == RoomAction.ROOM_ACTION_DELETE) {
+            byUser.values().forEach(pass -> pass.removed(message.serial()));
+        } else if (action == RoomAction.ROOM_ACTION_BAN && RoomChanges.isDirect(channel)) {
+            // Only below feature level 9 does that remove the user, so a replica must tell.
+            breaks++;
+        } else if (RoomChanges.expels(action)) {
             byUser.get(RoomChanges.subject(body)).forEach(pass -> pass.removed(message.serial()));
         }
     }

@@ -3,6 +3,7 @@ package dev.skein.server.messaging.fanout;
 import com.google.common.base.Utf8;
 import dev.skein.core.Backoff;
 import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
@@ -31,11 +32,13 @@ import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.Errors;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +85,9 @@ public final class Subscription {
 
     /** The gate's latest, for what it hides. */
     private @Nullable Admission admission;
+
+    /** Whether it continues from a position that the client has seen. */
+    private boolean resumes;
 
     private Phase phase = Phase.STARTING;
     private long demand;
@@ -225,6 +231,11 @@ public final class Subscription {
     /** If not, it asks for an admission, and is pumped again afterwards. */
     private boolean isAdmitted(RoomGate present) {
         Admission current = present.pass().current(epoch);
+        if (current != null && admission != null && current.deletedSerial() != admission.deletedSerial()) {
+            // The user is in a new room of the same name.
+            end(RoomRefusals.notParticipant(channel.full()));
+            return false;
+        }
         if (current != null) {
             admission = current;
             skip(next, current.firstSerial() - 1, GapCause.GAP_CAUSE_BEFORE_JOIN);
@@ -297,6 +308,7 @@ public final class Subscription {
     void start(Start start) {
         attachSlot = ring.endSlot();
         sinceMillis = StartResolver.sinceMillis(start);
+        resumes = start.hasPosition() || start.hasResumeToken();
         if (start.hasLatest() || start.getFromCase() == Start.FromCase.FROM_NOT_SET) {
             locate(start);
         } else {
@@ -353,17 +365,32 @@ public final class Subscription {
 
     /** Even a refused position would tell something about a room, so the admission comes first. */
     private void begin(@Nullable StartPoint point, @Nullable Throwable failure) {
-        if (gate == null) {
+        Admissions admissions = parts.reads.admissions();
+        if (gate == null && (point == null || !resumes || !admissions.hasRooms(shard))) {
             beginAdmitted(point, failure);
             return;
         }
         phase = Phase.ADMITTING;
-        gate.admit(point == null ? 0 : point.lastSerial())
-                .whenComplete((granted, refusal) -> loop.execute(() -> {
-                    if (phase == Phase.ADMITTING) {
-                        beginAdmitted(refusal == null ? point : null, refusal == null ? failure : refusal);
-                    }
-                }));
+        CompletableFuture<Long> deletedSerial = gate == null
+                ? admissions.deletedSerial(shard, channel.full(), new Requester(share, lifetime))
+                : gate.admit(point == null ? 0 : point.lastSerial()).thenApply(Admission::deletedSerial);
+        var _ = deletedSerial.whenComplete((deleted, refusal) -> loop.execute(() -> {
+            if (phase != Phase.ADMITTING) {
+                return;
+            }
+            if (refusal != null) {
+                beginAdmitted(null, refusal);
+            } else if (resumes && point != null && point.nextSerial() > 1 && point.nextSerial() <= deleted) {
+                end(Errors.of(
+                        Reason.REASON_POSITION_LOST,
+                        Checks.text(
+                                "serial",
+                                point.nextSerial() - 1,
+                                "a position in the present room; the room of that one was deleted")));
+            } else {
+                beginAdmitted(point, failure);
+            }
+        }));
     }
 
     private void beginAdmitted(@Nullable StartPoint point, @Nullable Throwable failure) {

@@ -43,6 +43,7 @@ final class BodyCheck {
     private final WireReader body;
     private @Nullable WireReader header;
     private boolean allNamed = true;
+    private boolean hasThreading;
     private Change change = Change.getDefaultInstance();
 
     // Of the last body.
@@ -81,6 +82,11 @@ final class BodyCheck {
         return allNamed;
     }
 
+    /** Whether a body walked so far has a thread, a mention or a time. */
+    boolean hasThreading() {
+        return hasThreading;
+    }
+
     /** The change of a section that has passed; unset if it has only ordinary messages. */
     Change change() {
         return change;
@@ -94,12 +100,13 @@ final class BodyCheck {
         try {
             section.body(ordinal, body);
             walk(ordinal);
-            int escapes = escapesOfUser(ordinal, bytes);
+            int escapes = escapesOfUser(ordinal, bytes)
+                    + (hasThreading ? JsonEscapes.mentionBytes(MessageBody.parseFrom(section.message(ordinal))) : 0);
             if (bytes + escapes > facts.messageBytesMax()) {
                 String measure = "with its headers as JSON bytes";
                 return SectionRefusals.messageTooLarge(part, place, measure, bytes + escapes, facts);
             }
-            if ((hasChange || (hasUser && !authored)) && !facts.changes()) {
+            if ((hasChange || hasThreading || (hasUser && !authored)) && !facts.changes()) {
                 return facts.changesOff();
             }
             if (!hasChange) {
@@ -149,6 +156,8 @@ final class BodyCheck {
             } else if (tag == USER) {
                 user(body.length());
             } else {
+                int field = WireFormat.getTagFieldNumber(tag);
+                hasThreading |= field >= MessageBody.THREAD_FIELD_NUMBER && field <= MessageBody.TIME_MS_FIELD_NUMBER;
                 unknown(body, tag, MessageBody.USER_FIELD_NUMBER, "");
             }
         }

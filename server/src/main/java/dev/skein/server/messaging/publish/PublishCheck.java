@@ -6,6 +6,7 @@ import static dev.skein.server.messaging.publish.SectionRefusals.tooLarge;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.Change;
@@ -18,6 +19,7 @@ import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.RoomChanges;
 import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -224,6 +226,14 @@ public final class PublishCheck {
         }
         if (ChangeKinds.isOfRoom(bodies.change()) && !shards.rooms(facts.name()).getParticipants()) {
             return new Refused(facts.participantsOff());
+        }
+        Error unfit =
+                bodies.hasThreading() || RoomChanges.needsLevel9(bodies.change().getRoom())
+                        ? shards.lacksLevel(FeatureLevel.SAFE_DEFAULTS, "this message")
+                        : null;
+        unfit = unfit == null && bodies.hasThreading() ? ThreadingCheck.problem(section) : unfit;
+        if (unfit != null) {
+            return new Refused(unfit);
         }
         if (section.size() > Limits.PUBLISH_BYTES_MAX) {
             return new Refused(tooLarge("section bytes", section.size(), "at most " + Limits.PUBLISH_BYTES_MAX));

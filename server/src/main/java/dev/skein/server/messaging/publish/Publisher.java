@@ -16,6 +16,7 @@ import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Turns;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -23,9 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** All publishes of one session: its limits, and a lane for each shard it publishes to. Owned by the session's loop. */
 public final class Publisher {
@@ -36,6 +40,9 @@ public final class Publisher {
 
     private record Charge(PendingPublish pending, long share, Turns<PublishShares.Lane>.Turn turn) {}
 
+    /** @param refusal null if it only waits behind others */
+    private record Held(PendingPublish pending, @Nullable CompletableFuture<Optional<Error>> refusal) {}
+
     private final Parts parts;
     private final Loop loop;
 
@@ -45,6 +52,9 @@ public final class Publisher {
     private final IdentityHashMap<CheckedPublish, Charge> charged = new IdentityHashMap<>(0);
     /** Those of them that are in no lane yet. */
     private final Set<PendingPublish> awaitingTurn = new LinkedHashSet<>(0);
+
+    /** The publishes that wait for a {@link BlockCheck}, and those behind them, in order. */
+    private final Queue<Held> held = new ArrayDeque<>(0);
 
     private final Sender sender = new Sender();
 
@@ -137,6 +147,7 @@ public final class Publisher {
         lanes.clear();
         charged.values().forEach(charge -> release(charge, true));
         awaitingTurn.clear();
+        held.clear();
         charged.clear();
         sender.leave();
     }
@@ -158,7 +169,7 @@ public final class Publisher {
             String expected = "at most " + parts.unanswered.max() + " unanswered on the node";
             refuse(Errors.overloaded(Checks.text("publish bytes", publish.bytes(), expected)), reply);
         } else if (share == Caller.SERVICE_SHARE) {
-            submit(publish.shard(), accept(publish, reply));
+            submit(accept(publish, reply));
         } else {
             submitForUser(publish, share, reply);
         }
@@ -187,7 +198,7 @@ public final class Publisher {
                 expire(pending);
             } else {
                 awaitingTurn.remove(pending);
-                submit(publish.shard(), pending);
+                submit(pending);
             }
         });
     }
@@ -221,8 +232,34 @@ public final class Publisher {
         });
     }
 
-    private void submit(ShardId shard, PendingPublish pending) {
-        lanes.computeIfAbsent(shard, this::newLane).submit(pending);
+    private void submit(PendingPublish pending) {
+        CompletableFuture<Optional<Error>> refusal = parts.blocks.begin(pending.publish);
+        if (refusal == null && held.isEmpty()) {
+            enterLane(pending);
+            return;
+        }
+        held.add(new Held(pending, refusal));
+        if (refusal != null) {
+            var _ = refusal.thenRunAsync(this::releaseHeld, loop::execute);
+        }
+    }
+
+    private void releaseHeld() {
+        for (Held first = held.peek();
+                first != null && (first.refusal == null || first.refusal.isDone());
+                first = held.peek()) {
+            held.remove();
+            Optional<Error> refusal = first.refusal == null ? Optional.empty() : first.refusal.join();
+            if (refusal.isPresent()) {
+                first.pending.answer(new PublishOutcome.Refused(refusal.get()));
+            } else {
+                enterLane(first.pending);
+            }
+        }
+    }
+
+    private void enterLane(PendingPublish pending) {
+        lanes.computeIfAbsent(pending.publish.shard(), this::newLane).submit(pending);
         startTicking();
     }
 
@@ -270,6 +307,7 @@ public final class Publisher {
      * @param limits what namespaces allow their users
      * @param shares what each user has unanswered
      * @param relay carries ephemeral messages past the log
+     * @param blocks knows who may not add whom to a room
      */
     public record Parts(
             PublishCheck check,
@@ -282,7 +320,8 @@ public final class Publisher {
             ModerationAudit moderation,
             WriteLimits limits,
             PublishShares shares,
-            EphemeralRelay relay) {
+            EphemeralRelay relay,
+            BlockCheck blocks) {
 
         /** The same for a gateway and for dead letters, which may use reserved headers and producer ids. */
         public Parts ofGateway() {
@@ -297,7 +336,8 @@ public final class Publisher {
                     moderation,
                     limits,
                     shares,
-                    relay);
+                    relay,
+                    blocks);
         }
     }
 }

@@ -22,7 +22,9 @@ final class RoomChangeCheck {
         RoomAction action = change.getAction();
         Checks.check(RoomChanges.isKnown(action), "change.room.action", change.getActionValue(), RoomChanges.ACTIONS);
         String word = RoomChanges.word(action);
-        boolean needsAuthor = RoomChanges.isOfAuthor(action) || action == RoomAction.ROOM_ACTION_OPEN_DIRECT;
+        boolean needsAuthor = RoomChanges.isOfAuthor(action)
+                || action == RoomAction.ROOM_ACTION_OPEN_DIRECT
+                || action == RoomAction.ROOM_ACTION_HAND_OVER;
         Checks.check(!needsAuthor || !Authors.user(body).isEmpty(), "user", "none", "a user with " + word);
         checkUser(change, word);
         checkRole(change, word);
@@ -33,11 +35,12 @@ final class RoomChangeCheck {
                 Long.toUnsignedString(change.getMuteMs()),
                 muteMax == 0 ? "none with " + word : "0 to " + muteMax);
         checkSettings(change, word);
+        checkOptions(change, word);
     }
 
     private static void checkUser(RoomChange change, String word) {
         int bytes = change.getUserBytes().size();
-        if (RoomChanges.configures(change.getAction()) || RoomChanges.isOfAuthor(change.getAction())) {
+        if (RoomChanges.isOfRoom(change.getAction()) || RoomChanges.isOfAuthor(change.getAction())) {
             Checks.check(bytes == 0, "change.room.user bytes", bytes, "none with " + word);
         } else {
             Checks.check(
@@ -59,13 +62,38 @@ final class RoomChangeCheck {
                 takesRole ? RoomChanges.ROLES : "none with " + word);
     }
 
-    private static void checkSettings(RoomChange change, String word) {
-        boolean hasSettings = change.hasOpen() || change.hasHideHistory() || change.hasDescription();
+    private static void checkOptions(RoomChange change, String word) {
+        RoomAction action = change.getAction();
+        String none = "none with " + word;
+        long version = change.getExpectedVersion();
         Checks.check(
-                !hasSettings || RoomChanges.configures(change.getAction()),
+                version == 0 || action == RoomAction.ROOM_ACTION_UPDATE, "change.room.expected_version", version, none);
+        boolean pins = RoomChanges.isPin(action);
+        long message = change.getMessage();
+        Checks.check(
+                pins ? message >= 1 : message == 0, "change.room.message", message, pins ? "a serial, from 1" : none);
+        Checks.check(
+                !change.getStayOut() || action == RoomAction.ROOM_ACTION_LEAVE, "change.room.stay_out", true, none);
+        boolean prefers = action == RoomAction.ROOM_ACTION_PREFER;
+        Checks.check(
+                prefers == (change.hasFavorite() || change.hasSilenced()),
+                "change.room.favorite and silenced",
+                prefers ? "neither" : "set",
+                prefers ? "at least one of them" : none);
+    }
+
+    private static void checkSettings(RoomChange change, String word) {
+        Checks.check(
+                !RoomChanges.hasSettings(change) || RoomChanges.configures(change.getAction()),
                 "change.room",
-                "open, hide_history or description",
+                "settings or a description",
                 "none of them with " + word);
+        long slowMode = change.getSlowModeMs();
+        Checks.check(
+                slowMode >= 0 && slowMode <= Limits.PAUSE_MS_MAX,
+                "change.room.slow_mode_ms",
+                Long.toUnsignedString(slowMode),
+                "0 to " + Limits.PAUSE_MS_MAX);
         int bytes = change.getDescriptionBytes().size();
         Checks.check(
                 bytes <= Limits.ROOM_DESCRIPTION_BYTES_MAX,

@@ -254,14 +254,14 @@ public final class WriteLimits {
     }
 
     /** The longest pause that applies to a message of the section; 0 if none does. */
-    private static long pauseMillis(CheckedPublish publish, RoomOptions rooms, Writer writer) {
+    private long pauseMillis(CheckedPublish publish, RoomOptions rooms, Writer writer) {
         SectionView section = publish.section();
         boolean anyPause =
                 (rooms.getSlowModeMs() | rooms.getMarkerIntervalMs() | rooms.getSlowModeMsByChannelCount()) != 0;
         if (!anyPause || section.ephemeral()) {
             return 0;
         }
-        if (MessageFields.hasChange(section, 0)) {
+        if (MessageFields.hasChange(section, 0) && !isSlowedAppend(section)) {
             return isMarker(section) ? rooms.getMarkerIntervalMs() : 0;
         }
         long longest = 0;
@@ -274,6 +274,12 @@ public final class WriteLimits {
             }
         }
         return longest;
+    }
+
+    /** Below feature level 9, apply would not spare a moderator's. */
+    private boolean isSlowedAppend(SectionView section) {
+        return shards.featureLevel() >= FeatureLevel.SAFE_DEFAULTS
+                && ChangeKinds.addsText(MessageFields.decode(section.message(0)).getChange());
     }
 
     private static Error exceeded(String what, String namespace, int perSecond, long waitNanos) {

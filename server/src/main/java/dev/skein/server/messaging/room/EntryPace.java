@@ -71,6 +71,7 @@ final class EntryPace {
         return FIELD_NAME_BYTES
                 + room.getSerializedSize()
                 + JsonEscapes.bytes(room.getRoom().getChannelBytes())
+                + JsonEscapes.mentionBytes(room.getLastMessage().getMessage().getBody())
                 + JsonEscapes.bytes(room.getLastMessage().getMessage().getBody().getHeadersList());
     }
 

@@ -11,11 +11,13 @@ import dev.skein.core.ShardId;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.ListRoomsResponse;
 import dev.skein.proto.client.v1.ListedRoom;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ListedQuery;
 import dev.skein.proto.node.v1.RankQuery;
 import dev.skein.proto.node.v1.RankedRoom;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
 import dev.skein.proto.node.v1.ReadRoomsResponse;
+import dev.skein.replication.ReplicationException;
 import dev.skein.replication.RoomOrder;
 import dev.skein.server.messaging.source.RoomSource;
 import dev.skein.server.peer.Reply;
@@ -37,6 +39,9 @@ import java.util.stream.IntStream;
  * each. Only the rooms that make the page are then read in full. Thread-safe.
  */
 record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requester client, Freshness freshness) {
+
+    /** Begins the cursor of a favorite room. */
+    private static final String FAVORITE = "f";
 
     /** How current each shard's response must be. */
     interface Freshness {
@@ -66,7 +71,17 @@ record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requ
     }
 
     /** What the available shards have responded. */
-    record Gathered<T>(List<T> found, boolean partial) {}
+    record Gathered<T>(List<T> found, boolean partial) {
+
+        /** @throws ReplicationException if a shard has not responded */
+        List<T> complete() {
+            if (partial) {
+                throw new ReplicationException(
+                        Reason.REASON_NO_REPLICA, "a shard of the namespace is unavailable; retry");
+            }
+            return found;
+        }
+    }
 
     /** @throws IllegalArgumentException if the cursor is malformed */
     CompletableFuture<ListRoomsResponse> page(String after, int limit) {
@@ -120,6 +135,10 @@ record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requ
                 ReadRoomsResponse::getRankedList);
     }
 
+    CompletableFuture<Gathered<ReadRoomsResponse>> fromAll(ReadRoomsRequest query) {
+        return gather(IntStream.range(0, namespace.shards()).boxed().toList(), shard -> query.toBuilder(), List::of);
+    }
+
     /** The entries of those rooms in which the user takes part, in no order. */
     CompletableFuture<Gathered<ListedRoom>> listed(Collection<String> channels) {
         Multimap<Integer, String> byShard =
@@ -166,21 +185,24 @@ record ListReader(RoomSource source, NamespaceFacts namespace, String user, Requ
         return RankedRoom.newBuilder()
                 .setChannel(listed.getRoom().getChannel())
                 .setActivityMs(listed.getActivityMs())
+                .setFavorite(listed.getFavorite())
                 .build();
     }
 
     private static String cursor(RankedRoom last) {
-        return last.getActivityMs() + "." + last.getChannel();
+        return (last.getFavorite() ? FAVORITE : "") + last.getActivityMs() + "." + last.getChannel();
     }
 
     private static RankedRoom parse(String cursor) {
+        boolean favorite = cursor.startsWith(FAVORITE);
         int dot = cursor.indexOf('.');
-        Long millis = dot < 0 ? null : Longs.tryParse(cursor.substring(0, dot));
+        Long millis = dot < 0 ? null : Longs.tryParse(cursor.substring(favorite ? FAVORITE.length() : 0, dot));
         if (millis == null) {
             throw new IllegalArgumentException(Checks.text("after", Printable.excerpt(cursor), "the `next` of a page"));
         }
         return RankedRoom.newBuilder()
                 .setActivityMs(millis)
+                .setFavorite(favorite)
                 .setChannel(cursor.substring(dot + 1))
                 .build();
     }

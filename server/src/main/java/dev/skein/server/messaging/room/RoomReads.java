@@ -2,11 +2,16 @@ package dev.skein.server.messaging.room;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.DescribeRoomRequest;
 import dev.skein.proto.client.v1.DescribeRoomResponse;
+import dev.skein.proto.client.v1.ListDirectoryRequest;
+import dev.skein.proto.client.v1.ListDirectoryResponse;
 import dev.skein.proto.client.v1.ListParticipantsRequest;
 import dev.skein.proto.client.v1.ListParticipantsResponse;
 import dev.skein.proto.client.v1.ListReactionsRequest;
@@ -27,7 +32,9 @@ import dev.skein.server.peer.Reply;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.wire.Errors;
 import dev.skein.wire.RoomChanges;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -132,6 +139,39 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
         });
     }
 
+    /** Each shard names its first rooms, and the page has the first of those. */
+    public CompletableFuture<ListDirectoryResponse> directory(ListDirectoryRequest request) {
+        return checked(() -> {
+            if (request.getAll()
+                    && (client.participant() != null || !request.getUser().isEmpty())) {
+                throw new ReplicationException(
+                        Errors.of(Reason.REASON_PERMISSION_DENIED, Checks.text("all", true, "false for a user")));
+            }
+            int limit = roomLimit(request.getLimit());
+            ReadRoomsRequest.Builder query = ReadRoomsRequest.newBuilder()
+                    .setDirectory(request.toBuilder().setLimit(limit + 1));
+            return askAll(request.getNamespace(), request.getUser(), query).thenApply(shards -> {
+                List<Room> rooms = shards.complete().stream()
+                        .flatMap(shard -> shard.getDirectoryList().stream())
+                        .sorted(Comparator.comparing(
+                                Room::getChannelBytes, ByteString.unsignedLexicographicalComparator()))
+                        .toList();
+                return ListDirectoryResponse.newBuilder()
+                        .addAllRooms(Iterables.limit(rooms, limit))
+                        .setNext(rooms.size() > limit ? rooms.get(limit - 1).getChannel() : "")
+                        .build();
+            });
+        });
+    }
+
+    /** Sends a query of feature level 9 to every shard of a namespace, confirmed with its leader. */
+    CompletableFuture<ListReader.Gathered<ReadRoomsResponse>> askAll(
+            String namespace, String user, ReadRoomsRequest.Builder query) {
+        shards.requireLevel(FeatureLevel.SAFE_DEFAULTS, "this call");
+        return new ListReader(source, withParticipants(namespace), user, client, ListReader.Freshness.CONFIRMED)
+                .fromAll(query.build());
+    }
+
     /** Listed rooms as far as the caller may see them. Call it on the caller's loop. */
     public static List<ListedRoom> visibleTo(@Nullable Caller caller, List<ListedRoom> rooms) {
         return rooms.stream()
@@ -150,6 +190,7 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
         return ListedRoom.newBuilder()
                 .setRoom(room)
                 .setActivityMs(listed.getActivityMs())
+                .setFavorite(listed.getFavorite())
                 .build();
     }
 
@@ -213,7 +254,7 @@ public record RoomReads(ShardMap shards, RoomSource source, Requester client) {
         return asked == 0 ? usual : asked;
     }
 
-    private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> read) {
+    static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> read) {
         try {
             return read.get();
         } catch (IllegalArgumentException | ReplicationException refused) {

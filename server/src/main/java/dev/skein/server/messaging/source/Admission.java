@@ -14,8 +14,10 @@ import java.util.List;
 /**
  * Proof that a user was a participant of a room when it ended at {@code lastSerial}. They may be sent what lies from
  * {@code firstSerial} to there.
+ *
+ * @param deletedSerial at which the last room of this name was deleted; 0 if none was
  */
-public record Admission(long epoch, long firstSerial, long lastSerial) {
+public record Admission(long epoch, long firstSerial, long lastSerial, long deletedSerial) {
 
     boolean covers(long ofEpoch, long serial) {
         return (ofEpoch == epoch || ofEpoch == 0) && serial <= lastSerial;

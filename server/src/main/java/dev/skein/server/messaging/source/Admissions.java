@@ -46,7 +46,8 @@ public final class Admissions {
                                 all)
                         .thenApply(read -> Lists.transform(
                                 read.getFirstSerialsList(),
-                                first -> new Admission(read.getEpoch(), first, read.getLastSerial()))));
+                                first -> new Admission(
+                                        read.getEpoch(), first, read.getLastSerial(), read.getDeletedSerial()))));
     }
 
     /** Whether a client needs an admission. A namespace that was just deleted may have had participants. */
@@ -86,6 +87,15 @@ public final class Admissions {
                     ? CompletableFuture.failedFuture(new ReplicationException(RoomRefusals.notParticipant(channel)))
                     : admit(shard, channel, client, Long.MAX_VALUE);
         });
+    }
+
+    /** For a client that needs no admission: see {@link Admission#deletedSerial}. The nearest replica responds. */
+    public CompletableFuture<Long> deletedSerial(ShardId shard, String channel, Requester client) {
+        return reads.read(new Room(shard, channel, false), "", client).thenApply(Admission::deletedSerial);
+    }
+
+    public boolean hasRooms(ShardId shard) {
+        return shards.rooms(shard.namespace()).getParticipants();
     }
 
     /** How a read is checked against an admission. */

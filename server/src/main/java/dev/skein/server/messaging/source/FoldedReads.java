@@ -3,7 +3,10 @@ package dev.skein.server.messaging.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Booleans;
+import com.google.common.primitives.Longs;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -32,6 +35,7 @@ import dev.skein.server.peer.Requester;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loops;
+import dev.skein.wire.FoldedQueries;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -103,6 +107,7 @@ public final class FoldedReads {
             Checks.check(request.getBefore() >= 0, "before", request.getBefore(), "a serial");
             Checks.check(request.getIncludes() >= 0, "includes", request.getIncludes(), "a serial");
             checkUser(request.getUser(), 0);
+            checkPlace(request);
             ShardMap.Located channel = locate(request.getChannel());
             boolean json = shards.namespace(channel.name().namespace())
                     .map(NamespaceFacts::requiresJson)
@@ -155,15 +160,55 @@ public final class FoldedReads {
                         request.getPage().getChannel(),
                         peers.requester(),
                         new Admissions.Guarded<>(
-                                admitted -> page(shard, request),
+                                admitted -> page(shard, from(admitted, request)),
                                 FoldedHistoryResponse::getPosition,
                                 Admission::visible))
                 : page(shard, request);
     }
 
+    /** The newest page and the ones before it stay the same for all users, who then share their reads. */
+    private static ReadFoldedRequest from(Admission admission, ReadFoldedRequest request) {
+        return FoldedQueries.needsLevel9(request.getPage())
+                ? request.toBuilder().setFirstSerial(admission.firstSerial()).build()
+                : request;
+    }
+
+    private void checkPlace(FoldedHistoryRequest request) {
+        if (!FoldedQueries.needsLevel9(request)) {
+            return;
+        }
+        shards.requireLevel(FeatureLevel.SAFE_DEFAULTS, "this page");
+        Checks.check(
+                request.getAfter() >= 0 && request.getAfter() < Long.MAX_VALUE,
+                "after",
+                request.getAfter(),
+                "a serial");
+        Checks.check(request.getAround() >= 0, "around", request.getAround(), "a serial");
+        Checks.check(request.getAtMs() >= 0, "at", request.getAtMs(), "milliseconds since 1970");
+        Checks.check(request.getThread() >= 0, "thread", request.getThread(), "a serial");
+        int moves = Booleans.countTrue(
+                request.hasAfter(), request.getAround() != 0, request.getAtMs() != 0, request.getFirstUnread());
+        Checks.check(
+                moves + (request.getBefore() == 0 ? 0 : 1) <= 1,
+                "before, after, around, at and first_unread",
+                "several",
+                "at most one of them");
+        Checks.check(
+                !request.getPinned() || (moves == 0 && request.getThread() == 0),
+                "pinned",
+                true,
+                "with no place but before, and no thread");
+        checkUser(request.getUser(), request.getFirstUnread() ? 1 : 0);
+    }
+
     private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {
         FoldedHistoryRequest wanted = request.getPage();
-        long needed = Math.max(wanted.getIncludes(), wanted.getBefore() - 1);
+        long needed = Longs.max(
+                wanted.getIncludes(),
+                wanted.getBefore() - 1,
+                wanted.getAfter(),
+                wanted.getAround(),
+                wanted.getThread());
         return readShared(shard, request)
                 .thenCompose(page -> wanted.getLocal() && isBehind(page.getPosition(), needed)
                         ? page(
@@ -176,7 +221,9 @@ public final class FoldedReads {
 
     private CompletableFuture<FoldedHistoryResponse> readShared(ShardId shard, ReadFoldedRequest request) {
         ReadFoldedRequest.Builder common = request.toBuilder();
-        common.getPageBuilder().clearUser().clearIncludes();
+        common.getPageBuilder()
+                .clearIncludes()
+                .setUser(request.getPage().getFirstUnread() ? request.getPage().getUser() : "");
         return (request.getPage().getOutline() ? outlines : pages)
                 .read(new Page(shard, common.build()), request.getPage().getUser(), peers.requester());
     }

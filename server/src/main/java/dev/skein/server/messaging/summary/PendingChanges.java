@@ -4,10 +4,10 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.OwnChange;
-import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.client.v1.RoomEvent;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.RoomChanges;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,7 +56,7 @@ final class PendingChanges {
 
     /** A user's own flag concerns nobody else. */
     void roomChanged(String author, long serial, RoomChange change) {
-        if (change.getAction() == RoomAction.ROOM_ACTION_MARK_UNREAD) {
+        if (RoomChanges.isPersonal(change.getAction())) {
             return;
         }
         moreRoomEvents = roomEvents.size() == ROOM_EVENTS_MAX;

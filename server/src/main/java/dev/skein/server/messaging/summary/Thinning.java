@@ -39,7 +39,7 @@ public final class Thinning implements Predicate<TailMessage> {
         return ChangeKinds.isReaction(change.getKind())
                 || ChangeKinds.isMarker(change)
                 || (ChangeKinds.isOfRoom(change)
-                        && !RoomChanges.configures(change.getRoom().getAction()));
+                        && !RoomChanges.isOfRoom(change.getRoom().getAction()));
     }
 
     @Override

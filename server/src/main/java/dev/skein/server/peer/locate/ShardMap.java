@@ -112,6 +112,28 @@ public final class ShardMap {
         return now.featureLevel;
     }
 
+    /** The refusal of a feature while the cluster is below a level, or null. */
+    public @Nullable Error lacksLevel(int needed, String feature) {
+        int level = featureLevel();
+        return level >= needed
+                ? null
+                : Errors.of(
+                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                        Checks.text(
+                                "feature level",
+                                level,
+                                "at least " + needed + " for " + feature + "; upgrade every node"),
+                        Map.of("needed", String.valueOf(needed), "level", String.valueOf(level)));
+    }
+
+    /** Throws that refusal as a {@link ReplicationException}. */
+    public void requireLevel(int needed, String feature) {
+        Error tooLow = lacksLevel(needed, feature);
+        if (tooLow != null) {
+            throw new ReplicationException(tooLow);
+        }
+    }
+
     /** Whether the namespace that was created with this epoch has not been deleted. */
     public boolean exists(String namespace, long epoch) {
         NamespaceFacts facts = now.namespaces.get(namespace);

@@ -89,7 +89,7 @@ final class RoomPassesTest {
 
     @Test
     void messagesOfAnotherEpochExtendNoPass() {
-        pass.admitted(new Admission(EPOCH + 1, 1, 5));
+        pass.admitted(new Admission(EPOCH + 1, 1, 5, 0));
 
         append(11, "");
 
@@ -98,7 +98,7 @@ final class RoomPassesTest {
     }
 
     private void admitAt(long serial) {
-        pass.admitted(new Admission(EPOCH, 1, serial));
+        pass.admitted(new Admission(EPOCH, 1, serial, 0));
     }
 
     private void append(long serial, String removed) {

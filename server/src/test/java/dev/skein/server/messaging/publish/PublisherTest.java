@@ -148,7 +148,8 @@ class PublisherTest implements Proposals {
                         node.moderation(),
                         node.limits(),
                         node.shares(),
-                        node.relay()),
+                        node.relay(),
+                        node.blocks()),
                 loop);
     }
 }

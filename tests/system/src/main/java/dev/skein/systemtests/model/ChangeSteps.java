@@ -6,6 +6,7 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
 import dev.skein.client.Change;
 import dev.skein.client.HistoryQuery;
+import dev.skein.client.Mentions;
 import dev.skein.client.Message;
 import dev.skein.client.RoomChange;
 import dev.skein.client.erasure.UserErasureReport;
@@ -28,10 +29,10 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages, RoomSteps ro
         if (!model.hasChanges(step.channel())) {
             return;
         }
-        if (fold.lines().isEmpty()) {
+        if (fold.withReplies().isEmpty()) {
             messages.publish(new Operation.Publish(step.via(), step.channel(), 3, "", step.ago(), false));
         }
-        List<Fold.Line> lines = fold.lines();
+        List<Fold.Line> lines = fold.withReplies();
         Fold.Line line = lines.get(Math.max(0, lines.size() - 1 - step.ago()));
         Item target = Objects.requireNonNull(fold.channel().readable().get(line.serial()));
         boolean moderates = step.kind() == Change.Kind.EDIT && !step.user().equals(target.user());
@@ -39,7 +40,8 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages, RoomSteps ro
         boolean revises = step.kind() == Change.Kind.EDIT || step.kind() == Change.Kind.APPEND;
         String user = (revises && !moderates) || step.kind() == Change.Kind.DELETE ? target.user() : step.user();
         // If a time to live and the age pass together, it is open whether the change's dead letter stays.
-        Item item = messages.changeItem(user, change, step.poison() && revises && target.expiryHour() == Item.NEVER);
+        Item item = messages.changeItem(user, change, step.poison() && revises && target.expiryHour() == Item.NEVER)
+                .with(0, step.kind() == Change.Kind.EDIT && step.ago() == 0 ? Mentions.of("cy") : Mentions.NONE);
         boolean clearsUnread =
                 line.serial() == fold.read() && fold.channel().room().isMarkedUnread(user);
         boolean movesBack = step.kind() == Change.Kind.READ && line.serial() <= fold.read() && !clearsUnread;

@@ -1,6 +1,7 @@
 package dev.skein.systemtests.model;
 
 import dev.skein.client.Change;
+import dev.skein.client.Mentions;
 import dev.skein.client.RoomChange;
 import dev.skein.client.RoomRole;
 import dev.skein.systemtests.model.nodes.Site;
@@ -73,7 +74,14 @@ final class Generator {
         }
         if (participants) {
             offer(50, this::changeRoom);
-            offer(10, () -> new Operation.Say(site(), room(), pick(RoomModel.USERS)));
+            offer(
+                    20,
+                    () -> new Operation.Say(
+                            site(),
+                            room(),
+                            pick(RoomModel.USERS),
+                            oneIn(2),
+                            pick(List.of(Mentions.NONE, Mentions.of("bob", "cy"), Mentions.EVERYBODY))));
         }
         if (participants && compacts) {
             offer(6, () -> new Operation.Compact(site(), namespace()));
@@ -182,6 +190,11 @@ final class Generator {
                 RoomChange.ban(user),
                 RoomChange.unban(user),
                 RoomChange.markUnread(),
+                RoomChange.handOver(user),
+                RoomChange.stayOut(),
+                oneIn(2) ? RoomChange.favorite(!oneIn(3)) : RoomChange.silenced(!oneIn(3)),
+                oneIn(3) ? RoomChange.unpin(random.nextInt(3, 7)) : RoomChange.pin(random.nextInt(3, 7)),
+                oneIn(2) ? RoomChange.delete() : RoomChange.update().withModeratorsOnly(oneIn(2)),
                 RoomChange.of(RoomChange.Action.FORGET, user)));
     }
 

@@ -147,6 +147,7 @@ final class MessageSteps {
                 : OutgoingMessage.of("");
         message = item.change().map(message::withChange).orElse(message).withMessageId("id-" + item.number());
         message = item.user().isEmpty() ? message : message.withUser(item.user());
+        message = (item.thread() == 0 ? message : message.withThread(item.thread())).withMentions(item.mentions());
         if (item.expiryHour() != Item.NEVER) {
             message = message.withTimeToLive(hours(item.expiryHour() - item.hour()));
         }

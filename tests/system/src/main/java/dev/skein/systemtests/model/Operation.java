@@ -1,6 +1,7 @@
 package dev.skein.systemtests.model;
 
 import dev.skein.client.Change;
+import dev.skein.client.Mentions;
 import dev.skein.client.RoomChange;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.reference.GroupModel;
@@ -98,8 +99,13 @@ sealed interface Operation {
         }
     }
 
-    /** Publishes a message with a user's token. */
-    record Say(Site via, String channel, String user) implements OnChannel, DuringOutage {
+    /** Publishes a message with a user's token, or a reply to the room's newest message. */
+    record Say(Site via, String channel, String user, boolean replies, Mentions mentions)
+            implements OnChannel, DuringOutage {
+        Say(Site via, String channel, String user) {
+            this(via, channel, user, false, Mentions.NONE);
+        }
+
         @Override
         public void apply(Trial trial) {
             trial.rooms.say(this);

@@ -12,9 +12,12 @@ import dev.skein.client.SkeinException;
 import dev.skein.systemtests.model.nodes.Node;
 import dev.skein.systemtests.model.nodes.Nodes;
 import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Item;
 import dev.skein.systemtests.model.reference.Model;
+import dev.skein.systemtests.model.reference.RoomModel;
 import dev.skein.systemtests.model.reference.RoomRules;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +25,12 @@ import org.jspecify.annotations.Nullable;
 /** The writes that a room with participants may refuse. */
 record RoomSteps(Nodes nodes, Model model, MessageSteps messages) {
 
-    private static final Set<Reason> OF_ROOMS =
-            Set.of(Reason.NOT_PARTICIPANT, Reason.MUTED, Reason.PERMISSION_DENIED, Reason.ROOM_CONFLICT);
+    private static final Set<Reason> OF_ROOMS = Set.of(
+            Reason.NOT_PARTICIPANT,
+            Reason.MUTED,
+            Reason.PERMISSION_DENIED,
+            Reason.ROOM_CONFLICT,
+            Reason.TARGET_NOT_FOUND);
 
     private record Result(
             @Nullable Receipt receipt, @Nullable SkeinException refusal) {}
@@ -45,7 +52,9 @@ record RoomSteps(Nodes nodes, Model model, MessageSteps messages) {
     }
 
     void say(Operation.Say step) {
-        Item item = messages.plainItem(step.user());
+        List<Fold.Line> lines = new Fold(model.channel(step.channel()), step.user()).lines();
+        Item item = messages.plainItem(step.user())
+                .with(step.replies() && !lines.isEmpty() ? lines.getLast().serial() : 0, step.mentions());
         write(step.via(), step.channel(), item, true)
                 .ifPresent(receipt -> messages.record(step.channel(), receipt.serial(), item));
     }
@@ -55,7 +64,11 @@ record RoomSteps(Nodes nodes, Model model, MessageSteps messages) {
         String name = channel.substring(channel.indexOf(':') + 1);
         boolean needsRole =
                 byUser || (item.roomChange().isPresent() && !item.user().isEmpty());
-        Set<Reason> refusals = new RoomRules(model.channel(channel), name, item, needsRole).refusals();
+        RoomModel direct = model.hasParticipants(channel)
+                ? model.channel(Model.namespaceOf(channel) + ":" + RoomModel.DIRECT)
+                        .room()
+                : new RoomModel();
+        Set<Reason> refusals = new RoomRules(model.channel(channel), name, item, needsRole, direct).refusals();
         Node node = nodes.near(via);
         Result result = retry(() -> send(byUser ? nodes.users().at(node, item.user()) : node.client(), channel, item));
         expect(

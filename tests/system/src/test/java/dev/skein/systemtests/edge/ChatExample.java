@@ -41,8 +41,15 @@ final class ChatExample implements AutoCloseable {
     private static final ObjectReader JSON = new ObjectMapper().readerFor(JsonNode.class);
     private static final List<String> FILES =
             List.of("package.json", "package-lock.json", "node.yaml", "rules.js", "server", "page");
-    private static final Map<String, Object> NAMESPACE =
-            Map.of("changes", true, "payload", "json", "rooms", Map.of("participants", true));
+    private static final Map<String, Object> NAMESPACE = Map.of(
+            "changes",
+            true,
+            "payload",
+            "json",
+            "rooms",
+            Map.of("participants", true),
+            "presence",
+            Map.of("enabled", true));
 
     private final String port = String.valueOf(Ports.free(1).get(0));
     private final Map<String, String> variables = Map.of(

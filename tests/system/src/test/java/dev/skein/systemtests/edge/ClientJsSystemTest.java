@@ -1,5 +1,6 @@
 package dev.skein.systemtests.edge;
 
+import dev.skein.client.admin.Presence;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -99,8 +100,7 @@ class ClientJsSystemTest {
                 .join();
         grpc.admin()
                 .createNamespace(NamespaceSpec.builder("teams")
-                        .shards(2)
-                        .changes(true)
+                        .shards(2).changes(true).presence(Presence.on())
                         .rooms(RoomOptions.none().withParticipants(true))
                         .build())
                 .join();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.skein.client.Change;
+import dev.skein.client.Mentions;
 import dev.skein.client.RoomChange;
 import dev.skein.local.process.Progress;
 import dev.skein.systemtests.model.nodes.Site;
@@ -188,6 +189,38 @@ class ModelIT {
                 new Operation.Restore("red", "blue", 2, 0, false),
                 new Operation.Compact(Site.US, "blue"),
                 new Operation.Restart(Site.STORAGE, true));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
+    }
+
+    @Test
+    void threadsMentionsPinsAndBlocksFollowTheRoomToItsDeletion(@TempDir Path directory) throws IOException {
+        String room = "red:room.1";
+        String direct = "red:" + RoomModel.DIRECT;
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 2, Policy.UNLIMITED, false, true, true),
+                byAnn(room, RoomChange.create().withOpen(true)),
+                byAnn(room, RoomChange.add("bob")),
+                new Operation.Say(Site.US, room, "bob", false, Mentions.of("ann")),
+                new Operation.Say(Site.US, room, "ann", true, Mentions.EVERYBODY),
+                new Operation.Say(Site.US, room, "ann", true, Mentions.of("bob")),
+                new Operation.Say(Site.US, room, "bob", true, Mentions.EVERYBODY),
+                byAnn(room, RoomChange.pin(3)),
+                byAnn(room, RoomChange.silenced(true)),
+                change(room, 1, Change.Kind.EDIT, "ann"),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "blue", 1, 0, false),
+                change(room, 0, Change.Kind.DELETE, "ann"),
+                byAnn(room, RoomChange.leave()),
+                new Operation.ChangeRoom(Site.US, direct, "bob", true, RoomChange.ban("ann")),
+                byAnn(direct, RoomChange.of(RoomChange.Action.OPEN_DIRECT, "bob")),
+                new Operation.Say(Site.US, direct, "ann"),
+                byAnn(room, RoomChange.delete()),
+                byAnn(room, RoomChange.create()),
+                byAnn(room, RoomChange.add("bob")),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "red", 3, 0, false),
+                byAnn("blue:room.1", RoomChange.handOver("bob")),
+                new Operation.EraseUser(Site.US, "bob"));
         assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.timed()));
     }
 

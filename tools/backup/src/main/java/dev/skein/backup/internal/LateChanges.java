@@ -43,6 +43,9 @@ final class LateChanges {
     /** By room, the author and time of the last of those descriptions. */
     private final Map<String, RoomRecord> describers = new HashMap<>();
 
+    /** The serial at which each was last deleted. */
+    private final Map<String, Long> deletedRooms = new HashMap<>();
+
     private final Set<String> created = new HashSet<>();
     private final Set<Participant> participants = new HashSet<>();
 
@@ -81,6 +84,8 @@ final class LateChanges {
                 }
             });
             findIncompleteRooms(plan, losses);
+            // The settled file says nothing about a room that was deleted since.
+            deletedRooms.keySet().forEach(channel -> incomplete.put(channel, 0L));
         }
     }
 
@@ -90,12 +95,13 @@ final class LateChanges {
     }
 
     boolean removesMessages() {
-        return !deleted.isEmpty() || !cleared.isEmpty();
+        return !deleted.isEmpty() || !cleared.isEmpty() || !deletedRooms.isEmpty();
     }
 
     /** Whether a change before the restored time has removed this message. */
     boolean removes(String channel, long serial, Change change) {
         return deleted.contains(new Place(channel, serial))
+                || serial < deletedRooms.getOrDefault(channel, 0L)
                 || (ChangeKinds.isReaction(change.getKind())
                         && serial
                                 < cleared.getOrDefault(
@@ -128,6 +134,8 @@ final class LateChanges {
                 .setOpen(set.hasOpen() ? set.getOpen() : room.getOpen())
                 .setHideHistory(set.hasHideHistory() ? set.getHideHistory() : room.getHideHistory())
                 .setDescription(set.hasDescription() ? set.getDescription() : room.getDescription())
+                .setSlowModeMs(set.hasSlowModeMs() ? set.getSlowModeMs() : room.getSlowModeMs())
+                .setModeratorsOnly(set.hasModeratorsOnly() ? set.getModeratorsOnly() : room.getModeratorsOnly())
                 .build();
     }
 
@@ -154,7 +162,8 @@ final class LateChanges {
         RoomAction action = body.getChange().getRoom().getAction();
         return ChangeKinds.isOfRoom(body.getChange())
                 && action != RoomAction.ROOM_ACTION_UPDATE
-                && action != RoomAction.ROOM_ACTION_MARK_UNREAD
+                && !RoomChanges.isPin(action)
+                && !RoomChanges.isPersonal(action)
                 && (created.contains(channel)
                         || participants.contains(new Participant(channel, RoomChanges.subject(body))));
     }
@@ -182,6 +191,8 @@ final class LateChanges {
             deleted.add(new Place(channel, change.getTarget()));
         } else if (ChangeKinds.clearsReaction(change)) {
             cleared.put(new Reaction(channel, change.getTarget(), change.getReaction()), serial);
+        } else if (change.getRoom().getAction() == RoomAction.ROOM_ACTION_DELETE) {
+            deletedRooms.put(channel, serial);
         } else if (ChangeKinds.isOfRoom(change)) {
             addRoomChange(channel, body);
         }
@@ -211,6 +222,8 @@ final class LateChanges {
                     change.toBuilder()
                             .setOpen(change.getOpen())
                             .setHideHistory(change.getHideHistory())
+                            .setSlowModeMs(change.getSlowModeMs())
+                            .setModeratorsOnly(change.getModeratorsOnly())
                             .setDescription(change.getDescription())
                             .build());
         }
@@ -219,10 +232,10 @@ final class LateChanges {
                     channel,
                     change,
                     (earlier, later) -> earlier.toBuilder().mergeFrom(later).build());
-        } else if (action != RoomAction.ROOM_ACTION_MARK_UNREAD) {
+        } else if (!RoomChanges.isPersonal(action) && !RoomChanges.isPin(action)) {
             participants.add(new Participant(channel, RoomChanges.subject(body)));
         }
-        if (action == RoomAction.ROOM_ACTION_OPEN_DIRECT) {
+        if (action == RoomAction.ROOM_ACTION_OPEN_DIRECT || action == RoomAction.ROOM_ACTION_HAND_OVER) {
             participants.add(new Participant(channel, Authors.user(body)));
         }
     }

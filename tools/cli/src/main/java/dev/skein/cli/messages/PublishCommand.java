@@ -189,7 +189,10 @@ public final class PublishCommand implements Callable<Integer> {
                 template.timeToLive(),
                 template.key(),
                 template.change(),
-                template.user());
+                template.user(),
+                template.thread(),
+                template.mentions(),
+                template.time());
     }
 
     private OutgoingMessage template() {

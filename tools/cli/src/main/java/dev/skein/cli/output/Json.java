@@ -68,6 +68,16 @@ public final class Json {
                 "headers", headers);
         message.key().ifPresent(key -> json.put("key", key));
         message.change().ifPresent(change -> json.put("change", change(change)));
+        message.thread().ifPresent(parent -> json.put("thread", parent));
+        if (!message.mentions().users().isEmpty()) {
+            json.put("mentions", message.mentions().users());
+        }
+        if (message.mentions().everybody()) {
+            json.put("mentionsEverybody", true);
+        }
+        if (message.imported()) {
+            json.put("imported", true);
+        }
         message.author()
                 .ifPresent(author -> json.put(
                         "author",

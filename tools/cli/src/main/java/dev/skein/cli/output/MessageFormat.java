@@ -167,6 +167,7 @@ public final class MessageFormat {
                 "edited", folded.edited().map(Instant::toString).orElse(null),
                 "editor", folded.editor().orElse(null),
                 "reactions", reactions(folded)));
+        folded.replies().ifPresent(replies -> json.put("replies", replies.count()));
         return json;
     }
 
@@ -185,7 +186,10 @@ public final class MessageFormat {
                 folded.payload(),
                 message.key(),
                 Optional.empty(),
-                message.author());
+                message.author(),
+                message.thread(),
+                message.mentions(),
+                message.imported());
     }
 
     private static Map<String, Long> reactions(FoldedMessage folded) {

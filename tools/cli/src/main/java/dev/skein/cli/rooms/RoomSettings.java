@@ -1,6 +1,7 @@
 package dev.skein.cli.rooms;
 
 import dev.skein.client.RoomChange;
+import dev.skein.core.text.Durations;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,10 +24,22 @@ final class RoomSettings {
     @Option(names = "--description", paramLabel = "JSON", description = "At most 2 KiB; empty: none.")
     private @Nullable String description;
 
+    @Option(names = "--slow-mode", paramLabel = "DURATION", description = "Between two messages of a member; 0: none.")
+    private @Nullable String slowMode;
+
+    @Option(
+            names = "--moderators-only",
+            arity = "1",
+            paramLabel = "true|false",
+            description = "Whether members may only read and react.")
+    private @Nullable Boolean moderatorsOnly;
+
     /** Adds the given options to a change. */
     RoomChange over(RoomChange bare) {
         RoomChange change = open == null ? bare : bare.withOpen(open);
         change = hideHistory == null ? change : change.withHideHistory(hideHistory);
+        change = slowMode == null ? change : change.withSlowMode(Durations.parseLimit("--slow-mode", slowMode));
+        change = moderatorsOnly == null ? change : change.withModeratorsOnly(moderatorsOnly);
         return description == null ? change : change.withDescription(description);
     }
 }

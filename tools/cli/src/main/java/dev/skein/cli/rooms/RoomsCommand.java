@@ -1,5 +1,7 @@
 package dev.skein.cli.rooms;
 
+import dev.skein.client.Room;
+import dev.skein.cli.options.Confirmation;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.options.CommandGroup;
 import dev.skein.client.BlockingClient;
@@ -52,8 +54,18 @@ public final class RoomsCommand extends CommandGroup {
     void update(@Mixin ClusterOptions cluster, @Mixin RoomTarget room, @Mixin RoomSettings settings) {
         RoomChange change = settings.over(RoomChange.update());
         Checks.check(
-                !change.equals(RoomChange.update()), "--open, --hide-history, --description", "none", "at least one");
+                !change.equals(RoomChange.update()),
+                "settings",
+                "none",
+                "at least one, such as --open or --description");
         room.change(cluster, List.of(change));
+    }
+
+    @Command(name = "delete", description = "Deletes a room with its messages and participants, and frees its name.")
+    void delete(@Mixin ClusterOptions cluster, @Mixin RoomTarget room, @Mixin Confirmation confirmation) {
+Room found = room.describe(cluster);
+confirmation.require(List.of(found.channel() + ": participants: " + found.participants()), "Delete this room and all its messages?");
+        room.change(cluster, List.of(RoomChange.delete()));
     }
 
     @Command(name = "list", description = "Prints all of a user's rooms, by latest activity.")

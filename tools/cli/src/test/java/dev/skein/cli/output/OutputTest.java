@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.Author;
 import dev.skein.client.Header;
+import dev.skein.client.Mentions;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
 import dev.skein.client.Position;
@@ -16,6 +17,7 @@ import java.io.Writer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -80,7 +82,10 @@ class OutputTest {
                         plain.payload(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(author)));
+                        Optional.of(author),
+                        OptionalLong.empty(),
+                        Mentions.NONE,
+                        false));
 
         String json = printed.toString(UTF_8);
         assertTrue(json.contains("\"author\":{\"user\":\"ann\",\"client\":\"c\",\"info\":\"{}\""), json);
@@ -113,6 +118,9 @@ class OutputTest {
                 Payload.of(payload),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.empty(),
+                Mentions.NONE,
+                false);
     }
 }

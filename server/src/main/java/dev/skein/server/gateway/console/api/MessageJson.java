@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.MessageTimes;
 import dev.skein.wire.RoomChanges;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -50,7 +51,7 @@ final class MessageJson {
     static ObjectNode message(StoredMessage message, int bytesMax) {
         MessageBody body = message.getBody();
         ObjectNode row = object().put("serial", message.getSerial())
-                .put("timeMs", message.getTimeMs())
+                .put("timeMs", MessageTimes.of(message))
                 .put("ephemeral", message.getEphemeral())
                 .put("id", body.getMessageId())
                 .put("key", body.getKey())

@@ -17,4 +17,7 @@ interface Device extends Reader {
     void react(String room);
 
     void read(String room, boolean local);
+
+/** Replies with a mention, and reads that thread, the page around its parent and the pins. */
+default void converse(String room) {}
 }

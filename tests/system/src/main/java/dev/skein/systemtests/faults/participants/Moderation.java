@@ -34,7 +34,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class Moderation implements AutoCloseable {
 
-    private static final String OWNER = "owner";
+    static final String OWNER = "owner";
 
     private record Seat(String room, String user) {}
 
@@ -95,7 +95,7 @@ final class Moderation implements AutoCloseable {
         }
         int node = random.nextInt(services.size());
         SkeinClient moderator = (random.nextBoolean() ? owners : services).get(node);
-        if (absent.remove(seat)) {
+        if (absent.remove(seat)) {var _ = send(moderator, seat.room, RoomChange.pin(recorder.lastMessage(seat.room)), "");
             var _ = admit(moderator, seat);
             return;
         }

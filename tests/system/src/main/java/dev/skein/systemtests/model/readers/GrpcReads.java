@@ -95,26 +95,32 @@ final class GrpcReads {
     }
 
     static List<Fold.Line> folded(SkeinClient client, String channel, String user) {
-        List<Fold.Line> lines = new ArrayList<>();
-        for (var next = Optional.of(FoldedQuery.newest(channel).withUser(user).withLimit(PAGE_MESSAGES));
-                next.isPresent(); ) {
-            FoldedPage page = await(client.foldedHistory(next.get()));
-            lines.addAll(
-                    0,
-                    page.messages().stream()
-                            .map(each -> new Fold.Line(
-                                    each.serial(),
-                                    each.version(),
-                                    each.text(),
-                                    each.reactions().stream()
-                                            .mapToLong(FoldedMessage.Reaction::count)
-                                            .sum(),
-                                    each.reactions().stream().anyMatch(FoldedMessage.Reaction::own),
-                                    each.message().author().map(Author::user).orElse(""),
-                                    each.editor()))
-                            .toList());
-            next = page.older();
+        return folded(client, FoldedQuery.newest(channel).withUser(user));
+    }
+
+    /** A page, and all the older and the newer ones. */
+    static List<Fold.Line> folded(SkeinClient client, FoldedQuery query) {
+        FoldedPage first = await(client.foldedHistory(query.withLimit(PAGE_MESSAGES)));
+        List<FoldedMessage> all = new ArrayList<>(first.messages());
+        for (FoldedPage page = first; page.older().isPresent(); ) {
+            page = await(client.foldedHistory(page.older().get()));
+            all.addAll(0, page.messages());
         }
-        return lines;
+        for (FoldedPage page = first; page.newer().isPresent(); ) {
+            page = await(client.foldedHistory(page.newer().get()));
+            all.addAll(page.messages());
+        }
+        return all.stream()
+                .map(each -> new Fold.Line(
+                        each.serial(),
+                        each.version(),
+                        each.text(),
+                        each.reactions().stream()
+                                .mapToLong(FoldedMessage.Reaction::count)
+                                .sum(),
+                        each.reactions().stream().anyMatch(FoldedMessage.Reaction::own),
+                        each.message().author().map(Author::user).orElse(""),
+                        each.editor()))
+                .toList();
     }
 }

@@ -6,6 +6,8 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 
 import com.google.common.collect.Comparators;
+import dev.skein.client.DirectoryQuery;
+import dev.skein.client.FoldedQuery;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.ListedRoom;
 import dev.skein.client.Participant;
@@ -19,6 +21,7 @@ import dev.skein.client.RoomQuery;
 import dev.skein.client.RoomRole;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
+import dev.skein.client.Totals;
 import dev.skein.systemtests.model.nodes.Node;
 import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Model;
@@ -60,6 +63,9 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
                 visible);
         checkSeenBy(channel, view);
         checkReactions(channel, view);
+        if (view.takesPart()) {
+            checkConversations(channel, view);
+        }
         RoomModel room = view.channel().room();
         if (room.role(user).compareTo(RoomRole.MODERATOR) >= 0) {
             compare(
@@ -68,6 +74,38 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
                             .map(RoomView.Person::user)
                             .toList(),
                     Optional.of(room.banned()));
+        }
+    }
+
+    private void checkConversations(String channel, RoomView view) {
+        FoldedQuery room = FoldedQuery.newest(channel).withUser(user);
+        compare(
+                "pins of " + channel,
+                () -> await(client.rooms().describe(channel)).pins(),
+                Optional.of(view.pins()));
+        compare(
+                "pages around the middle of " + channel,
+                () -> GrpcReads.folded(
+                        client, room.withAround(1 + view.channel().lastSerial() / 2)),
+                Optional.of(view.lines()));
+        compare(
+                "replies in " + channel,
+                () -> await(client.foldedHistory(room.withLimit(1_000))).messages().stream()
+                        .map(each -> each.replies()
+                                .map(replies -> List.of(replies.count(), replies.last()))
+                                .orElse(List.of()))
+                        .toList(),
+                Optional.of(view.lines().stream()
+                        .map(line -> view.thread(line.serial()))
+                        .map(thread -> thread.isEmpty()
+                                ? List.<Long>of()
+                                : List.of((long) thread.size(), thread.getLast().serial()))
+                        .toList()));
+        for (long parent : new Fold(view.channel(), user).parents()) {
+            compare(
+                    "thread " + channel + "/" + parent,
+                    () -> GrpcReads.folded(client, room.withThread(parent)),
+                    Optional.of(view.thread(parent)));
         }
     }
 
@@ -96,7 +134,30 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
         List<ListedRoom> rooms = retry(() -> list(namespace));
         String name = "list of " + user + " at " + node.site();
         expectEqual(name, byChannel(rooms), expectedList(model, namespace, user));
-        Comparator<ListedRoom> order = Comparator.comparing(ListedRoom::activity)
+        Totals totals = retry(() -> await(client.rooms().totals(namespace)));
+        expectEqual(
+                "totals of the " + name,
+                List.of(totals.unread(), totals.mentions()),
+                List.of(
+                        rooms.stream()
+                                .filter(room -> !room.silenced())
+                                .mapToInt(ListedRoom::unread)
+                                .sum(),
+                        rooms.stream().mapToInt(ListedRoom::mentions).sum()));
+        expectEqual(
+                "directory for the " + name,
+                retry(() -> await(client.rooms().directory(DirectoryQuery.of(namespace)))).rooms().stream()
+                        .map(Room::channel)
+                        .toList(),
+                model.channels(namespace + ":").stream()
+                        .filter(channel -> model.channel(channel)
+                                .room()
+                                .settings()
+                                .filter(RoomModel.Settings::open)
+                                .isPresent())
+                        .toList());
+        Comparator<ListedRoom> order = Comparator.comparing(ListedRoom::favorite)
+                .thenComparing(ListedRoom::activity)
                 .reversed()
                 .thenComparing(each -> each.room().channel());
         expect(Comparators.isInStrictOrder(rooms, order), "order of the " + name, rooms, "by activity");
@@ -125,7 +186,10 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
                         described(each.room()),
                         each.lastMessage().map(last -> last.serial() + " " + last.text()),
                         each.unread(),
-                        each.markedUnread())));
+                        each.markedUnread(),
+                        each.mentions(),
+                        each.favorite(),
+                        each.silenced())));
         return listed;
     }
 
@@ -158,10 +222,12 @@ record UserReads(Model model, Node node, SkeinClient client, String user) {
                         room.open(),
                         room.hideHistory(),
                         room.direct(),
-                        room.description().orElse("")),
+                        room.description().orElse(""),
+                        room.moderatorsOnly()),
                 room.participants(),
                 room.own().map(UserReads::person),
-                room.directWith());
+                room.directWith(),
+                room.blocked());
     }
 
     private static RoomView.Person person(Participant each) {

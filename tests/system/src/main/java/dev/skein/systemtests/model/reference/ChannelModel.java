@@ -1,6 +1,7 @@
 package dev.skein.systemtests.model.reference;
 
 import dev.skein.client.Change;
+import dev.skein.client.RoomChange;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,6 +58,11 @@ public final class ChannelModel {
         return assigned.isEmpty() ? 0 : assigned.lastKey();
     }
 
+    /** Whether a serial is readable, and no change. */
+    boolean hasMessage(long serial) {
+        return readable.containsKey(serial) && readable.get(serial).change().isEmpty();
+    }
+
     boolean isWithdrawn(Item item) {
         return withdrawn.contains(item);
     }
@@ -65,6 +71,12 @@ public final class ChannelModel {
         assigned.put(serial, item);
         readable.put(serial, item);
         room.append(serial, item);
+        RoomChange.Action action = item.roomChange().map(RoomChange::action).orElse(RoomChange.Action.UNKNOWN);
+        if (action == RoomChange.Action.DELETE) {
+            delete(1, serial - 1);
+        } else if (action == RoomChange.Action.PIN) {
+            room.pins.removeIf(pin -> !hasMessage(pin));
+        }
         if (item.is(Change.Kind.DELETE)) {
             delete(item.target(), item.target());
         }

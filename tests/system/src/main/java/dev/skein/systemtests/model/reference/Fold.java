@@ -1,9 +1,11 @@
 package dev.skein.systemtests.model.reference;
 
 import dev.skein.client.Change;
+import dev.skein.client.Mentions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** What one user sees of a channel's readable messages once their changes are applied. There is one reaction. */
@@ -21,11 +23,44 @@ public record Fold(ChannelModel channel, String user) {
             String author,
             Optional<String> editor) {}
 
+    /** Without replies. */
     public List<Line> lines() {
+        return thread(0);
+    }
+
+    public List<Line> thread(long parent) {
+        return withReplies().stream()
+                .filter(line -> item(line.serial).thread() == parent)
+                .toList();
+    }
+
+    public List<Line> withReplies() {
         return channel.readable().entrySet().stream()
                 .filter(each -> each.getValue().change().isEmpty())
                 .map(each -> line(each.getKey(), each.getValue()))
                 .toList();
+    }
+
+    /** The messages that have ever had a reply, including those that are gone. */
+    public List<Long> parents() {
+        return channel.assigned().values().stream()
+                .map(Item::thread)
+                .filter(parent -> parent != 0)
+                .distinct()
+                .toList();
+    }
+
+    /** Whether another user's message mentions this one in its present text. */
+    boolean mentions(Line line) {
+        Mentions named = channel.readable().values().stream()
+                .filter(item -> item.is(Change.Kind.EDIT) && item.target() == line.serial)
+                .reduce(item(line.serial), (older, newer) -> newer)
+                .mentions();
+        return !line.author.equals(user) && (named.everybody() || named.users().contains(user));
+    }
+
+    private Item item(long serial) {
+        return Objects.requireNonNull(channel.readable().get(serial));
     }
 
     public long read() {
@@ -38,7 +73,9 @@ public record Fold(ChannelModel channel, String user) {
 
     public long unread() {
         return channel.readable().tailMap(read(), false).values().stream()
-                .filter(item -> item.change().isEmpty() && !item.user().equals(user))
+                .filter(item -> item.change().isEmpty()
+                        && item.thread() == 0
+                        && !item.user().equals(user))
                 .count();
     }
 

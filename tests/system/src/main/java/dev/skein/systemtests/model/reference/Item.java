@@ -1,6 +1,7 @@
 package dev.skein.systemtests.model.reference;
 
 import dev.skein.client.Change;
+import dev.skein.client.Mentions;
 import dev.skein.client.RoomChange;
 import java.util.List;
 import java.util.Optional;
@@ -16,9 +17,18 @@ import java.util.regex.Pattern;
  * @param poison whether consumers reject it
  * @param user the author; empty in a namespace without changes
  * @param change what it does to an earlier message
+ * @param thread the serial of the message that it replies to; 0 for none
  */
 public record Item(
-        int number, String key, int hour, int expiryHour, boolean poison, String user, Optional<Change> change) {
+        int number,
+        String key,
+        int hour,
+        int expiryHour,
+        boolean poison,
+        String user,
+        Optional<Change> change,
+        long thread,
+        Mentions mentions) {
 
     public static final int NEVER = Integer.MAX_VALUE;
 
@@ -27,6 +37,15 @@ public record Item(
 
     /** Finds the number in a payload, a header or a file. */
     public static final Pattern MARK = Pattern.compile("MARK-(\\d+)-");
+
+    public Item(
+            int number, String key, int hour, int expiryHour, boolean poison, String user, Optional<Change> change) {
+        this(number, key, hour, expiryHour, poison, user, change, 0, Mentions.NONE);
+    }
+
+    public Item with(long parent, Mentions named) {
+        return new Item(number, key, hour, expiryHour, poison, user, change, parent, named);
+    }
 
     /** As a dead letter, which may not always hold the payload. */
     Item asLetter(boolean withPayload) {

@@ -4,6 +4,7 @@ import dev.skein.client.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What one user is shown of a room with participants. */
 public record RoomView(ChannelModel channel, String user) {
@@ -13,10 +14,21 @@ public record RoomView(ChannelModel channel, String user) {
 
     /** A room's description. */
     public record Described(
-            RoomModel.Settings settings, int participants, Optional<Person> own, Optional<String> directWith) {}
+            RoomModel.Settings settings,
+            int participants,
+            Optional<Person> own,
+            Optional<String> directWith,
+            boolean blocked) {}
 
     /** A room in the user's list. The last message is its serial and text. */
-    public record Listed(Described room, Optional<String> lastMessage, long unread, boolean markedUnread) {}
+    public record Listed(
+            Described room,
+            Optional<String> lastMessage,
+            long unread,
+            boolean markedUnread,
+            long mentions,
+            boolean favorite,
+            boolean silenced) {}
 
     public boolean takesPart() {
         return room().seats().containsKey(user);
@@ -28,10 +40,21 @@ public record RoomView(ChannelModel channel, String user) {
     }
 
     public List<Fold.Line> lines() {
-        return new Fold(channel, user)
-                .lines().stream()
-                        .filter(line -> room().shows(user, line.serial()))
-                        .toList();
+        return thread(0);
+    }
+
+    public List<Fold.Line> thread(long parent) {
+        return shown(new Fold(channel, user).thread(parent));
+    }
+
+    public List<Long> pins() {
+        return room().pins.stream()
+                .filter(pin -> channel.hasMessage(pin) && room().shows(user, pin))
+                .toList();
+    }
+
+    private List<Fold.Line> shown(List<Fold.Line> lines) {
+        return lines.stream().filter(line -> room().shows(user, line.serial())).toList();
     }
 
     public List<Person> participants() {
@@ -63,9 +86,10 @@ public record RoomView(ChannelModel channel, String user) {
                         participants().stream()
                                 .filter(each -> each.user.equals(user))
                                 .findAny(),
-                        room().seats().keySet().stream()
+                        room().known().stream()
                                 .filter(each -> settings.direct() && !each.equals(user))
-                                .findAny()));
+                                .findAny(),
+                        settings.direct() && room().banned().contains(user)));
     }
 
     /** Empty unless the user takes part. */
@@ -74,12 +98,19 @@ public record RoomView(ChannelModel channel, String user) {
                 .flatMap(described -> described.own.map(own -> new Listed(
                         described,
                         lines().stream().reduce((older, newer) -> newer).map(RoomView::preview),
-                        lines().stream()
-                                .filter(line -> line.serial() > own.read
-                                        && line.serial() >= own.joinedSerial
-                                        && !line.author().equals(user))
+                        unread(lines(), own)
+                                .filter(line -> !line.author().equals(user))
                                 .count(),
-                        room().isMarkedUnread(user))));
+                        room().isMarkedUnread(user),
+                        unread(new Fold(channel, user).withReplies(), own)
+                                .filter(new Fold(channel, user)::mentions)
+                                .count(),
+                        room().isFavorite(user),
+                        room().isSilenced(user))));
+    }
+
+    private static Stream<Fold.Line> unread(List<Fold.Line> lines, Person own) {
+        return lines.stream().filter(line -> line.serial() > own.read && line.serial() >= own.joinedSerial);
     }
 
     /** A list leaves out the text of a last message of more than 4 KiB. */
