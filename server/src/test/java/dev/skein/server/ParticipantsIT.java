@@ -117,21 +117,21 @@ class ParticipantsIT {
     @Test void aDeletedRoomEndsItsSubscriptionsAndItsPositions() {
 createWithBob("a", "");
 long old = say(ann, "a", "old");
-assertOk(subscribe(bob, "a", ""));
-assertEquals(DENIED, code(change(bob, "a", "'delete'")));
+String epoch = subscribe(bob, "a", ",'recoverable':true").at("/subscribe/epoch").asString(); assertEquals(DENIED, code(change(bob, "a", "'delete'")));
 
 assertOk(change(ann, "a", "'delete'"));
 
 assertEquals(2197, bob.push(push -> push.has("unsubscribe")).at("/unsubscribe/code").asInt());
 assertOk(change(bob, "a", "'create'"));
 assertEquals(NOT_PARTICIPANT, code(call(ann, "room", channel("a"))));
-assertFalse(call(bob, "history", channel("a")).toString().contains("old"));
-assertFalse(subscribe(bob, "a", ",'recover':true,'offset':" + old).at("/subscribe/recovered").asBoolean()); }
+String history = call(bob, "history", channel("a")).toString();
+ assertFalse(history.contains("old") || history.contains("ann"), history);
+assertFalse(subscribe(bob, "a", ",'recover':true,'epoch':'" + epoch + "','offset':" + old).at("/subscribe/recovered").asBoolean()); }
 
 @Test void aRoomsOwnRulesBindMembersOnly() {
 createWithBob("a", ",'slow_mode_ms':3600000");
 say(bob, "a", "first");
-assertTrue(publish(bob, "a", "'data':2").toString().contains("slow mode"));
+assertEquals(196, code(publish(bob, "a", "'data':2")));
 
 assertOk(change(ann, "a", "'update','slow_mode_ms':0,'moderators_only':true,'expected_version':1"));
 
@@ -256,16 +256,30 @@ say(ann, "a", "an announcement"); }
                         .asString());
         assertEquals(DENIED, code(change(ann, name, "'add','user':'eve'")));
         assertOk(change(bob, name, "'ban','user':'ann'"));
-        assertEquals(CONFLICT, code(change(ann, name, "'open_direct','user':'bob'")));
+        assertEquals(198, code(publish(ann, name, "'data':1")));
+ assertTrue(call(ann, "room", channel(name)).at("/rpc/data/room/blocked").asBoolean());
+ assertOk(change(ann, "a", "'create'"));
+ assertEquals(CONFLICT, code(change(ann, "a", "'add','user':'bob'")));
 
-        assertOk(change(bob, name, "'unban','user':'ann'"));
-        assertOk(change(bob, name, "'open_direct','user':'ann'"));
-        assertEquals(NOT_PARTICIPANT, code(call(ann, "room", channel(name))));
-        assertOk(change(ann, name, "'open_direct','user':'bob'"));
-        assertOk(call(ann, "room", channel(name)));
-    }
+ assertOk(change(bob, name, "'unban','user':'ann'"));
+ assertOk(publish(ann, name, "'data':1"));
+ assertOk(change(ann, "a", "'add','user':'bob'")); }
 
-    @Test
+ @Test void aMutedLastOwnerCanHandOverAndLeave() { createWithBob("a", "");
+ assertOk(change(ann, "a", "'mute','user':'bob','mute_ms':3600000"));
+ assertOk(change(ann, "a", "'hand_over','user':'bob'"));
+ assertEquals(CONFLICT, code(change(bob, "a", "'leave'")));
+
+ assertOk(change(bob, "a", "'hand_over','user':'ann'"));
+
+ assertOk(change(bob, "a", "'leave'")); }
+
+ @Test void markingAllRoomsCountsAgainstTheLimitOfMarkers() { createWithBob("a", "");
+ Set<Integer> codes = new HashSet<>();
+ for (int i = 0; i < 500 && !codes.contains(196); i++) { codes.add(code(call(bob, "mark_all_read", "'namespace':'" + namespace + "'"))); }
+ assertEquals(Set.of(0, 196), codes); }
+
+@Test
     void aUserHasALimitedNumberOfWatches() {
         List<AccessProbe> watches = new ArrayList<>();
         try {

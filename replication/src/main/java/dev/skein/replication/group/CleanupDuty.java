@@ -141,9 +141,7 @@ final class CleanupDuty {
             return List.of();
         }
         List<GoneMessage> gone = machine.housekeeping().gone(goneQueue, millis);
-        return gone.isEmpty() && ageMillis() > 0 && ageMillis() < millis
-                ? machine.housekeeping().gone(imported, millis - ageMillis())
-                : gone;
+        return ageMillis() > 0 && ageMillis() < millis ? Stream.concat(gone.stream(), machine.housekeeping().gone(imported, millis - ageMillis()).stream()).toList() : gone;
     }
 
     /** How much a round of expiry may remove. Beside publishes it outpaces them, but does not hurry. */

@@ -71,7 +71,8 @@ class ReadBudgetTest {
         send(change("ann", "read", lastSerial - 3, ""));
 
         assertEquals(3, listed().getUnread());
-        assertEquals(new Cost(8, 1), cost(this::listed));
+        // One of these bounds the mentions, which spares their two cursors.
+ assertEquals(new Cost(9, 1), cost(this::listed));
     }
 
     @Test

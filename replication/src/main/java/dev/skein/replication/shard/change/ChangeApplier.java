@@ -73,7 +73,8 @@ public final class ChangeApplier implements RemovalListener {
     /** A refusal, or the receipt of an earlier change with the same effect. Null if the change is to be stored. */
     public @Nullable Publication check(ChannelKey channel, SectionView section) {
         MessageBody message = MessageFields.decode(section.message(0));
-        ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
+        if (message.getTimeMs() > progress.logTime) { return new Publication.Postponed(Refusals.malformed("time", Instant.ofEpochMilli(message.getTimeMs()), "a time in the past")); }
+ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
         return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, section, message, progress))
                 .verdict();
     }

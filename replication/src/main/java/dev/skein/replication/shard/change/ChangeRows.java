@@ -89,12 +89,9 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
         }
     }
 
-    /** The time of the newest readable message or reply; 0 if there is none. */
-    long newestMillis() {
-        return Stream.of(firstOriginal(0, 1, head.lastSerial, false), original(newestReply(1, head.lastSerial)))
-                .mapToLong(newest -> newest == null ? 0 : newest.message().shownMillis())
-                .max()
-                .orElse(0);
+    /** The newest readable message or reply. */
+ Optional<Located> newest() { return Stream.of(firstOriginal(0, 1, head.lastSerial, false), original(newestReply(1, head.lastSerial)))
+ .flatMap(Stream::ofNullable).map(Original::message).max(Comparator.comparingLong(Located::serial));
     }
 
     /** A readable message's edits and appends after a serial, in order. */

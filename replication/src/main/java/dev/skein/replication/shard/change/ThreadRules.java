@@ -26,7 +26,8 @@ record ThreadRules(ChangeRows rows, long logTime) {
     /** Times never decrease in a channel, so that a search finds one, and imported messages precede all others. */
     @Nullable
     Error imported(Iterable<MessageBody> messages) {
-        long newest = rows.newestMillis();
+        Optional<Located> present = rows.newest();
+ long newest = present.map(Located::shownMillis).orElse(0L);
         for (MessageBody each : messages) {
             long millis = MessageTimes.of(each, logTime);
             if (millis < newest || millis > logTime) {
@@ -35,8 +36,9 @@ record ThreadRules(ChangeRows rows, long logTime) {
                         : "a time in the past";
                 return Refusals.malformed("time", Instant.ofEpochMilli(millis), expected);
             }
-            newest = millis;
-        }
+            if (present.filter(last -> !last.label().isImported()).isPresent()) {
+ return Refusals.malformed("time", Instant.ofEpochMilli(millis), "none, because the channel has a message that was not imported"); }
+ newest = millis; }
         return null;
     }
 }

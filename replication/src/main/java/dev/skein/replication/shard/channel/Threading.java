@@ -45,7 +45,11 @@ public record Threading(long thread, ImmutableLongArray mentions, long importedM
                 0);
     }
 
-    /** The start of a label's user; 0 for nobody. */
+    /** Whether some message is a reply, has a mention or is imported. */
+ public static boolean isIn(SectionView section) { return IntStream.range(0, section.messages()).mapToObj(i -> MessageFields.decode(section.message(i)))
+ .anyMatch(body -> body.getThread() != 0 || body.getMentionsCount() > 0 || body.getMentionsEverybody() || MessageTimes.isImported(body)); }
+
+/** The start of a label's user; 0 for nobody. */
     public static long user(ByteString label) {
         return label.isEmpty() ? 0 : label.asReadOnlyByteBuffer().getLong();
     }

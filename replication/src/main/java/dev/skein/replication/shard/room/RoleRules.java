@@ -101,7 +101,8 @@ record RoleRules(
         if (room.getDirect() && blocks) {
             return mayBlock(change.getUser());
         }
-        Error silenced = silenced();
+        // The last owner cannot leave without handing over, so a mute must not keep them in the room.
+        Error silenced = action == RoomAction.ROOM_ACTION_HAND_OVER ? null : silenced();
         return silenced == null ? mayManage(room, change) : silenced;
     }
 

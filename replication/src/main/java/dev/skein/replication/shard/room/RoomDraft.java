@@ -98,7 +98,7 @@ final class RoomDraft {
                         .clearStaysOut()
                         .clearAway()
                         .setJoinedSerial(serial)
-                        .setJoinedMs(timeMillis)
+                        .setJoinedMs(timeMillis).setDeletedSerial(room.getDeletedSerial())
                         .setHistoryHidden(room.getHideHistory()));
     }
 

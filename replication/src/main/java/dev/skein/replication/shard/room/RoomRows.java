@@ -69,7 +69,7 @@ public record RoomRows(StoreReader state) {
         if (!takesPart(user)) {
             return 0;
         }
-        return user.getHistoryHidden() ? user.getJoinedSerial() : 1;
+        return user.getHistoryHidden() ? user.getJoinedSerial() : user.getDeletedSerial() + 1;
     }
 
     public @Nullable RoomRecord room(String channel) {

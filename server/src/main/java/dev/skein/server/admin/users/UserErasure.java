@@ -58,6 +58,7 @@ public final class UserErasure {
             "copies that subscribers, webhooks and consumer groups have received",
             "dead letters from before feature level 8 whose originals retention had already removed",
             "messages that name no author: from services, deletion notices, and some gRPC publishes before level 8",
+            "the user's name in the text and the mentions of other users' messages",
             "edits that the user made as a moderator, until their messages are deleted",
             "namespaces deleted in the last 10 minutes, which nodes erase by themselves",
             "descriptions of rooms from before feature level 9 whose changes had left the history",

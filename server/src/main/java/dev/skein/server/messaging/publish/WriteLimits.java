@@ -67,6 +67,7 @@ public final class WriteLimits {
     private final TimeSource time;
     private final Cache<Key, Buckets> users;
     private final Cache<Reader, RateBucket> readers;
+ private final Set<Reader> markingAll = ConcurrentHashMap.newKeySet();
 
     private record Reader(String channel, long share) {}
 
@@ -171,7 +172,14 @@ public final class WriteLimits {
         }
     }
 
-    /** The refusal of a user who has had too many refusals, or null. A publish hook need not be asked then. */
+    /** Marks all of a user's rooms, in one call at a time. The call counts like a marker in one more channel. */
+ public <T> CompletableFuture<T> markingAll(String namespace, String user, Supplier<CompletableFuture<T>> call) {
+ Reader reader = new Reader(namespace + ":", Caller.shareOfUser(user));
+ Error refusal = takeMarker(reader.channel, reader.share);
+ if (refusal == null && !markingAll.add(reader)) { refusal = Errors.overloaded(Checks.text("calls that mark all rooms of this user", 2, "1 at a time")); }
+ return refusal == null ? call.get().whenComplete((_, _) -> markingAll.remove(reader)) : CompletableFuture.failedFuture(new ReplicationException(refusal)); }
+
+/** The refusal of a user who has had too many refusals, or null. A publish hook need not be asked then. */
     public @Nullable Error flooding(String namespace, long share) {
         Buckets buckets = users.getIfPresent(
                 new Key(namespace, share, shards.rooms(namespace).getUserWritesPerSecond()));

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record RoomTotals(RoomReads reads, Publisher.Parts publishing) {
 
-    /** Rooms that one call marks. They are not charged to the user, because others have caused what is unread. */
+    /** Rooms that one call marks. Only the call is charged to the user, because others have caused what is unread. */
     private static final int MARKED_MAX = 1_000;
 
     /** The user has left the room, or it was restored, since it was counted. */
@@ -46,6 +46,9 @@ public record RoomTotals(RoomReads reads, Publisher.Parts publishing) {
     }
 
     public CompletableFuture<MarkAllReadResponse> markAllRead(TotalsRequest request) {
+ return publishing.limits().markingAll(request.getNamespace(), request.getUser(), () -> markUnread(request)); }
+
+ private CompletableFuture<MarkAllReadResponse> markUnread(TotalsRequest request) {
         Loop loop = reads.source().loops().of(request.getUser().hashCode());
         return ask(request, MARKED_MAX + 1)
                 .thenComposeAsync(

@@ -141,7 +141,24 @@ class UndoRemovalsIT extends SingleNodeBackups {
         assertTrue(hasNote(report, "since the increment before it (1 in twice:old)"), report::toString);
     }
 
-    @Test
+    @Test void aDeletedRoomComesBackClosedAndItsNameIsNotFree() {
+ createNamespace(NamespaceSpec.named("back").withShards(1).withChanges().withParticipants());
+ changeRoom("back:a", RoomChange.create().withOpen(true).withDescription("1"), RoomChange.add("eve"));
+ client.blocking().publish("back:a", OutgoingMessage.of("plans"));
+ create("back");
+ changeRoom("back:a", RoomChange.ban("eve"));
+ Instant until = moment();
+ changeRoom("back:a", RoomChange.delete(), RoomChange.create(), RoomChange.add("eve"));
+ create("back");
+
+ RestoreReport report = undo("back", until);
+
+ Room room = await(client.rooms().describe("back-copy:a"));
+ assertEquals(List.of(false, 0, Optional.of("1")), List.of(room.open(), room.participants(), room.description()));
+ assertTrue(hasNote(report, "add those again"), report::toString);
+ assertEquals("plans", client.blocking().foldedHistory(FoldedQuery.newest("back-copy:a")).messages().getFirst().text()); }
+
+@Test
     void aMuteWhoseChangeWasPurgedStillHolds() {
         createNamespace(NamespaceSpec.named("mute").withShards(1).withChanges().withParticipants());
         changeRoom("mute:a", RoomChange.create());

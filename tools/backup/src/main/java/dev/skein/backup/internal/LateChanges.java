@@ -47,6 +47,10 @@ final class LateChanges {
     private final Map<String, Long> deletedRooms = new HashMap<>();
 
     private final Set<String> created = new HashSet<>();
+
+    /** The rooms whose deletion is undone. Who took part at the restored time is unknown, so nobody does. */
+    private final Set<String> revived = new HashSet<>();
+
     private final Set<Participant> participants = new HashSet<>();
 
     /** The last settled serial of each room that lacks later messages, which may have changed it before the time. */
@@ -117,13 +121,17 @@ final class LateChanges {
         return !incomplete.isEmpty();
     }
 
-    boolean isIncomplete(String channel) {
+    /** Whether a room's settings come from the last file. */
+ boolean keepsLaterSettings(String channel) { return isIncomplete(channel) && !revived.contains(channel); }
+
+ private boolean isIncomplete(String channel) {
         return incomplete.containsKey(channel);
     }
 
     /** A room with the settings that it was given before the restored time, if all of those are known. */
     RoomRecord withSettings(String channel, RoomRecord room) {
-        RoomChange set = settings.get(channel);
+        if (revived.contains(channel)) { return room.toBuilder().clearOpen().build(); }
+RoomChange set = settings.get(channel);
         if (set == null || isIncomplete(channel)) {
             return room;
         }
@@ -176,8 +184,9 @@ final class LateChanges {
                     Copied found = copied.getOrDefault(room.getChannel(), new Copied());
                     long assigned = Math.min(room.getLastSerial(), found.firstLater - 1)
                             - before.get(0).getLastSerial();
-                    if (assigned > found.untilThen) {
-                        incomplete.put(room.getChannel(), before.get(0).getLastSerial());
+                    if (room.getRoom().getDeletedSerial() > before.get(0).getRoom().getDeletedSerial() && !deletedRooms.containsKey(room.getChannel())) {
+ revived.add(room.getChannel()); incomplete.put(room.getChannel(), 0L); losses.roomsRevived.add(room.getChannel(), 1);
+ } else if (assigned > found.untilThen) { incomplete.put(room.getChannel(), before.get(0).getLastSerial());
                         losses.roomsNotUndone.add(room.getChannel(), 1);
                     }
                 }

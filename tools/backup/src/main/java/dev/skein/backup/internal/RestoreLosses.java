@@ -33,6 +33,9 @@ final class RestoreLosses {
     /** Rooms that keep changes from the increment after the restored time. */
     final Shortfall roomsNotUndone = new Shortfall();
 
+    /** Rooms that were deleted after the restored time. */
+    final Shortfall roomsRevived = new Shortfall();
+
     final UncopiedMessages uncopied = new UncopiedMessages();
 
     final long nowMillis;
@@ -64,7 +67,8 @@ final class RestoreLosses {
                         removedRevisions.note("edits stay removed that were deleted or replaced, perhaps after the"
                                 + " restored time, so messages may show an earlier text; undo removals to get them"),
                         erased.note("messages of erased users stay removed"),
-                        roomsNotUndone.note(
+                        roomsRevived.note("deleted rooms come back closed and without participants; add those again"),
+roomsNotUndone.note(
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"
                                         + " have changed those before the restored time are gone"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"

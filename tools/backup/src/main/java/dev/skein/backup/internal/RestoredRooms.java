@@ -30,7 +30,7 @@ record RestoredRooms(RestorePlan.Shard plan, ErasedUsers erased, LateChanges lat
         ShardFile newest = plan.last();
         Set<String> earlier = new HashSet<>();
         if (late.hasIncompleteRooms()) {
-            copy(newest, late::isIncomplete, (channel, user) -> Optional.empty(), target);
+            copy(newest, late::keepsLaterSettings, (channel, user) -> Optional.empty(), target);
         }
         if (!plan.hasLaterRemovals()) {
             plan.settled()

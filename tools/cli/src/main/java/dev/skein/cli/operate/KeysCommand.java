@@ -50,7 +50,7 @@ public final class KeysCommand extends CommandGroup {
                             paramLabel = "PERMISSIONS=CHANNELS",
                             required = true,
                             description =
-                                    "publish, subscribe, history, presence or delete on namespace:name, namespace:prefix* or *; admin, delete_namespace, backup, restore, recover or audit on *. May be given several times.")
+                                    "publish, subscribe, history, presence, delete or import on namespace:name, namespace:prefix* or *; admin, delete_namespace, backup, restore, recover or audit on *. May be given several times.")
                     List<String> allow,
             @Option(
                             names = "--label",

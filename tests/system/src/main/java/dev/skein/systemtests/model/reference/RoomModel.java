@@ -116,7 +116,7 @@ public final class RoomModel {
     /** Whether a user may read a serial. */
     public boolean shows(String user, long serial) {
         Seat seat = seats.get(user);
-        return seat != null && (!seat.hidden || serial >= seat.joinedSerial);
+        return seat != null && serial > deletedSerial && (!seat.hidden || serial >= seat.joinedSerial);
     }
 
     /** Whether an allowed change is stored. A mute always is, because it moves the end. */
