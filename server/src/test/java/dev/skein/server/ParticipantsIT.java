@@ -1,5 +1,7 @@
 package dev.skein.server;
 
+import java.util.Set;
+import java.util.HashSet;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

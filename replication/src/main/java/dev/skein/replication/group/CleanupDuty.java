@@ -1,5 +1,6 @@
 package dev.skein.replication.group;
 
+import java.util.stream.Stream;
 import dev.skein.core.ShardId;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.GoneMessage;

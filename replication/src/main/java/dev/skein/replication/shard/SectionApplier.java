@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.shard.channel.Threading;
 import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;

@@ -1,5 +1,7 @@
 package dev.skein.replication.shard.change;
 
+import java.time.Instant;
+import dev.skein.replication.shard.row.Refusals;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;

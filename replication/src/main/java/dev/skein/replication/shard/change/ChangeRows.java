@@ -1,5 +1,7 @@
 package dev.skein.replication.shard.change;
 
+import java.util.Comparator;
+import java.util.Optional;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.ChangeKind;

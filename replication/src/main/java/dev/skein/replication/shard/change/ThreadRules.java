@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.change;
 
+import java.util.Optional;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;

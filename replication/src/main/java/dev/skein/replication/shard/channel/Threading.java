@@ -1,5 +1,8 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.replication.shard.row.MessageFields;
+import java.util.stream.IntStream;
+import dev.skein.wire.SectionView;
 import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.MessageBody;

@@ -1,5 +1,9 @@
 package dev.skein.server.messaging.publish;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import dev.skein.replication.ReplicationException;
+import java.util.concurrent.CompletableFuture;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.Checks;

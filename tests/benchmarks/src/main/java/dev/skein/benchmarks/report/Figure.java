@@ -26,6 +26,12 @@ public enum Figure {
     STREAMING_BY_FOLDED("streamingByFolded", "streaming/folded", 2, false),
     /** The servers' CPU time for a user's publish to a large room, by that for a small one. */
     LARGE_BY_SMALL_ROOM("largeBySmallRoom", "large/small", 2, false),
+    /** The same for a mention of everybody. */
+    MENTION_LARGE_BY_SMALL_ROOM("mentionLargeBySmallRoom", "mention large/small", 2, false),
+    /** The median time of a page around a serial, at a time, and of a thread, each by that of a cold newest page. */
+    AROUND_BY_NEWEST("aroundByNewest", "around/newest", 2, false),
+    AT_BY_NEWEST("atByNewest", "at/newest", 2, false),
+    THREAD_BY_NEWEST("threadByNewest", "thread/newest", 2, false),
     /** The median time for the first page of a user's rooms, by that for a page of folded history. */
     LIST_BY_PAGE("listByPage", "list/page", 2, false),
     /** Heap in use of one server that one more participant takes, in bytes. */

@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.client.Mentions;
 import dev.skein.benchmarks.audience.Tokens;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
@@ -110,11 +111,12 @@ final class Participants implements OwnWorkload {
             double heapBefore = heapBytes();
             add("large", half, shape.subscribers());
             double heapPerParticipant = (heapBytes() - heapBefore) / half;
-            publishRatio(settings.warmup().dividedBy(2));
-            double publishes = publishRatio(settings.measure());
+            OutgoingMessage toEverybody = text.withMentions(Mentions.EVERYBODY);
+publishRatio(text, settings.warmup().dividedBy(2)); double publishes = publishRatio(text, settings.measure());
+double mentions = publishRatio(toEverybody, settings.measure());
             lists(settings.warmup().dividedBy(2));
             return lists(settings.measure())
-                    .with(Figure.LARGE_BY_SMALL_ROOM, publishes)
+                    .with(Figure.LARGE_BY_SMALL_ROOM, publishes).with(Figure.MENTION_LARGE_BY_SMALL_ROOM, mentions)
                     .with(Figure.HEAP_PER_PARTICIPANT, heapPerParticipant);
         }
 
@@ -140,22 +142,22 @@ final class Participants implements OwnWorkload {
         }
 
         /** The storage nodes' CPU time for the large room by that for the small one. The rooms take turns. */
-        private double publishRatio(Duration time) {
+        private double publishRatio(OutgoingMessage message, Duration time) {
             double small = 0;
             double large = 0;
             long end = System.nanoTime() + time.toNanos();
             do {
-                small += cpuSeconds("small");
-                large += cpuSeconds("large") + cpuSeconds("large");
-                small += cpuSeconds("small");
+                small += cpuSeconds("small", message);
+                large += cpuSeconds("large", message) + cpuSeconds("large", message);
+                small += cpuSeconds("small", message);
             } while (System.nanoTime() - end < 0);
             return large / small;
         }
 
-        private double cpuSeconds(String room) {
+        private double cpuSeconds(String room, OutgoingMessage message) {
             UsageMeter meter = Measuring.meter(target);
             for (int i = 0; i < MESSAGES_PER_TURN; i++) {
-                await(user.publish(room(room), text), IN_FLIGHT_MAX);
+                await(user.publish(room(room), message), IN_FLIGHT_MAX);
             }
             drain();
             return meter.read().serverCpuSeconds();

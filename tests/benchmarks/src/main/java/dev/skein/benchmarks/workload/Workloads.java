@@ -19,6 +19,7 @@ public final class Workloads {
             new Rooms(),
             new Pages(),
             new FoldedPages(),
+            new Jumps(),
             new Participants(),
             new Regions(),
             new WanChat(),

@@ -1,5 +1,7 @@
 package dev.skein.systemtests.backup;
 
+import dev.skein.client.Room;
+import dev.skein.client.FoldedQuery;
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.texts;
