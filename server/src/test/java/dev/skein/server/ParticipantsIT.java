@@ -278,7 +278,7 @@ say(ann, "a", "an announcement"); }
 
  @Test void markingAllRoomsCountsAgainstTheLimitOfMarkers() { createWithBob("a", "");
  Set<Integer> codes = new HashSet<>();
- for (int i = 0; i < 500 && !codes.contains(196); i++) { codes.add(code(call(bob, "mark_all_read", "'namespace':'" + namespace + "'"))); }
+ for (int i = 0; i < 500 && !codes.contains(196); i++) { say(ann, "a", "news");codes.add(code(call(bob, "mark_all_read", "'namespace':'" + namespace + "'"))); }
  assertEquals(Set.of(0, 196), codes); }
 
 @Test

@@ -71,7 +71,9 @@ public final class WriteLimits {
     private final TimeSource time;
     private final Cache<Key, Buckets> users;
     private final Cache<Reader, RateBucket> readers;
- private final Set<Reader> markingAll = ConcurrentHashMap.newKeySet();
+ 
+/** The last unfinished call of each user that marks all rooms. */
+private final Map<Reader, CompletableFuture<?>> markingAll = new ConcurrentHashMap<>();
 
     private record Reader(String channel, long share) {}
 
@@ -176,12 +178,15 @@ public final class WriteLimits {
         }
     }
 
-    /** Marks all of a user's rooms, in one call at a time. The call counts like a marker in one more channel. */
- public <T> CompletableFuture<T> markingAll(String namespace, String user, Supplier<CompletableFuture<T>> call) {
- Reader reader = new Reader(namespace + ":", Caller.shareOfUser(user));
- Error refusal = takeMarker(reader.channel, reader.share);
- if (refusal == null && !markingAll.add(reader)) { refusal = Errors.overloaded(Checks.text("calls that mark all rooms of this user", 2, "1 at a time")); }
- return refusal == null ? call.get().whenComplete((_, _) -> markingAll.remove(reader)) : CompletableFuture.failedFuture(new ReplicationException(refusal)); }
+    /** Runs a user's calls that mark all rooms one after the other, so that only the first finds anything to write. */
+ public <T> CompletableFuture<T> inTurn(String namespace, String user, Supplier<CompletableFuture<T>> call, Executor executor) {
+ Reader reader = new Reader(namespace, Caller.shareOfUser(user));
+ CompletableFuture<?> ended = new CompletableFuture<>();
+ CompletableFuture<?> earlier = Objects.requireNonNullElse(markingAll.put(reader, ended), CompletableFuture.completedFuture(null));
+ return earlier.thenComposeAsync(_ -> call.get(), executor).whenComplete((_, _) -> { markingAll.remove(reader, ended); ended.complete(null); }); }
+
+ /** Counts such a call like a marker in one more channel. Returns its refusal, or null. */
+ public @Nullable Error takeMarkerOfAll(String namespace, String user) { return takeMarker(namespace, Caller.shareOfUser(user)); }
 
 /** The refusal of a user who has had too many refusals, or null. A publish hook need not be asked then. */
     public @Nullable Error flooding(String namespace, long share) {

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.room;
 
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MarkAllReadResponse;
 import dev.skein.proto.client.v1.Section;
@@ -46,17 +47,19 @@ public record RoomTotals(RoomReads reads, Publisher.Parts publishing) {
     }
 
     public CompletableFuture<MarkAllReadResponse> markAllRead(TotalsRequest request) {
- return publishing.limits().markingAll(request.getNamespace(), request.getUser(), () -> markUnread(request)); }
+ Loop loop = reads.source().loops().of(request.getUser().hashCode());
+ return publishing.limits().inTurn(request.getNamespace(), request.getUser(), () -> markUnread(request, loop), loop::execute); }
 
- private CompletableFuture<MarkAllReadResponse> markUnread(TotalsRequest request) {
-        Loop loop = reads.source().loops().of(request.getUser().hashCode());
+ private CompletableFuture<MarkAllReadResponse> markUnread(TotalsRequest request, Loop loop) {
         return ask(request, MARKED_MAX + 1)
                 .thenComposeAsync(
                         shards -> {
                             List<UnreadRoom> unread = shards.complete().stream()
                                     .flatMap(shard -> shard.getUnreadList().stream())
                                     .toList();
-                            Publisher publisher = new Publisher(publishing, loop);
+                            Error tooSoon = unread.isEmpty() ? null : publishing.limits().takeMarkerOfAll(request.getNamespace(), request.getUser());
+ if (tooSoon != null) { throw new ReplicationException(tooSoon); }
+Publisher publisher = new Publisher(publishing, loop);
                             CompletableFuture<?>[] markers = unread.stream()
                                     .limit(MARKED_MAX)
                                     .map(room -> mark(publisher, request.getUser(), room))
