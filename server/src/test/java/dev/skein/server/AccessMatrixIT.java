@@ -131,7 +131,7 @@ class AccessMatrixIT {
                 case "subscribe", "publish", "history", "presence", "delete" -> need;
                 case "pattern", "consume" -> "subscribe";
                 case "cover" -> "history";
-case "inject" -> "publish";
+                case "inject" -> "publish";
                 case "enter", "watch" -> "presence";
                 case "moderate" -> byRole ? "" : "delete";
                 case "describe", "unhooked", "manage" -> "";

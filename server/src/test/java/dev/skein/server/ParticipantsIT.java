@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import java.util.Set;
-import java.util.HashSet;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.core.Limits;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -116,32 +116,47 @@ class ParticipantsIT {
         }
     }
 
-    @Test void aDeletedRoomEndsItsSubscriptionsAndItsPositions() {
-createWithBob("a", "");
-long old = say(ann, "a", "old");
-String epoch = subscribe(bob, "a", ",'recoverable':true").at("/subscribe/epoch").asString(); assertEquals(DENIED, code(change(bob, "a", "'delete'")));
+    @Test
+    void aDeletedRoomEndsItsSubscriptionsAndItsPositions() {
+        createWithBob("a", "");
+        long old = say(ann, "a", "old");
+        String epoch = subscribe(bob, "a", ",'recoverable':true")
+                .at("/subscribe/epoch")
+                .asString();
+        assertEquals(DENIED, code(change(bob, "a", "'delete'")));
 
-assertOk(change(ann, "a", "'delete'"));
+        assertOk(change(ann, "a", "'delete'"));
 
-assertEquals(2197, bob.push(push -> push.has("unsubscribe")).at("/unsubscribe/code").asInt());
-assertOk(change(bob, "a", "'create'"));
-assertEquals(NOT_PARTICIPANT, code(call(ann, "room", channel("a"))));
-String history = call(bob, "history", channel("a")).toString();
- assertFalse(history.contains("old") || history.contains("ann"), history);
-assertFalse(subscribe(bob, "a", ",'recover':true,'epoch':'" + epoch + "','offset':" + old).at("/subscribe/recovered").asBoolean()); }
+        assertEquals(
+                2197,
+                bob.push(push -> push.has("unsubscribe"))
+                        .at("/unsubscribe/code")
+                        .asInt());
+        assertOk(change(bob, "a", "'create'"));
+        assertEquals(NOT_PARTICIPANT, code(call(ann, "room", channel("a"))));
+        String history = call(bob, "history", channel("a")).toString();
+        assertFalse(history.contains("old") || history.contains("ann"), history);
+        assertFalse(subscribe(bob, "a", ",'recover':true,'epoch':'" + epoch + "','offset':" + old)
+                .at("/subscribe/recovered")
+                .asBoolean());
+    }
 
-@Test void aRoomsOwnRulesBindMembersOnly() {
-createWithBob("a", ",'slow_mode_ms':3600000");
-say(bob, "a", "first");
-assertEquals(196, code(publish(bob, "a", "'data':2")));
+    @Test
+    void aRoomsOwnRulesBindMembersOnly() {
+        createWithBob("a", ",'slow_mode_ms':3600000");
+        say(bob, "a", "first");
+        assertEquals(196, code(publish(bob, "a", "'data':2")));
 
-assertOk(change(ann, "a", "'update','slow_mode_ms':0,'moderators_only':true,'expected_version':1"));
+        assertOk(change(ann, "a", "'update','slow_mode_ms':0,'moderators_only':true,'expected_version':1"));
 
-assertTrue(change(ann, "a", "'update','open':true,'expected_version':1").toString().contains("expected: 2"));
-assertEquals(DENIED, code(publish(bob, "a", "'data':2")));
-say(ann, "a", "an announcement"); }
+        assertTrue(change(ann, "a", "'update','open':true,'expected_version':1")
+                .toString()
+                .contains("expected: 2"));
+        assertEquals(DENIED, code(publish(bob, "a", "'data':2")));
+        say(ann, "a", "an announcement");
+    }
 
-@Test
+    @Test
     void typingReachesOnlyParticipantsAndComesOnlyFromThem() {
         createWithBob("a", "");
         assertOk(subscribe(bob, "a", ""));
@@ -259,29 +274,39 @@ say(ann, "a", "an announcement"); }
         assertEquals(DENIED, code(change(ann, name, "'add','user':'eve'")));
         assertOk(change(bob, name, "'ban','user':'ann'"));
         assertEquals(198, code(publish(ann, name, "'data':1")));
- assertTrue(call(ann, "room", channel(name)).at("/rpc/data/room/blocked").asBoolean());
- assertOk(change(ann, "a", "'create'"));
- assertEquals(CONFLICT, code(change(ann, "a", "'add','user':'bob'")));
+        assertTrue(call(ann, "room", channel(name)).at("/rpc/data/room/blocked").asBoolean());
+        assertOk(change(ann, "a", "'create'"));
+        assertEquals(CONFLICT, code(change(ann, "a", "'add','user':'bob'")));
 
- assertOk(change(bob, name, "'unban','user':'ann'"));
- assertOk(publish(ann, name, "'data':1"));
- assertOk(change(ann, "a", "'add','user':'bob'")); }
+        assertOk(change(bob, name, "'unban','user':'ann'"));
+        assertOk(publish(ann, name, "'data':1"));
+        assertOk(change(ann, "a", "'add','user':'bob'"));
+    }
 
- @Test void aMutedLastOwnerCanHandOverAndLeave() { createWithBob("a", "");
- assertOk(change(ann, "a", "'mute','user':'bob','mute_ms':3600000"));
- assertOk(change(ann, "a", "'hand_over','user':'bob'"));
- assertEquals(CONFLICT, code(change(bob, "a", "'leave'")));
+    @Test
+    void aMutedLastOwnerCanHandOverAndLeave() {
+        createWithBob("a", "");
+        assertOk(change(ann, "a", "'mute','user':'bob','mute_ms':3600000"));
+        assertOk(change(ann, "a", "'hand_over','user':'bob'"));
+        assertEquals(CONFLICT, code(change(bob, "a", "'leave'")));
 
- assertOk(change(bob, "a", "'hand_over','user':'ann'"));
+        assertOk(change(bob, "a", "'hand_over','user':'ann'"));
 
- assertOk(change(bob, "a", "'leave'")); }
+        assertOk(change(bob, "a", "'leave'"));
+    }
 
- @Test void markingAllRoomsCountsAgainstTheLimitOfMarkers() { createWithBob("a", "");
- Set<Integer> codes = new HashSet<>();
- for (int i = 0; i < 500 && !codes.contains(196); i++) { say(ann, "a", "news");codes.add(code(call(bob, "mark_all_read", "'namespace':'" + namespace + "'"))); }
- assertEquals(Set.of(0, 196), codes); }
+    @Test
+    void markingAllRoomsCountsAgainstTheLimitOfMarkers() {
+        createWithBob("a", "");
+        Set<Integer> codes = new HashSet<>();
+        for (int i = 0; i < 500 && !codes.contains(196); i++) {
+            say(ann, "a", "news");
+            codes.add(code(call(bob, "mark_all_read", "'namespace':'" + namespace + "'")));
+        }
+        assertEquals(Set.of(0, 196), codes);
+    }
 
-@Test
+    @Test
     void aUserHasALimitedNumberOfWatches() {
         List<AccessProbe> watches = new ArrayList<>();
         try {

@@ -1,6 +1,5 @@
 package dev.skein.replication.group;
 
-import java.util.stream.Stream;
 import dev.skein.core.ShardId;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.GoneMessage;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A leader's timer for expired state: old messages, channels over their limits, idle channels, message ids and silent
@@ -142,7 +142,10 @@ final class CleanupDuty {
             return List.of();
         }
         List<GoneMessage> gone = machine.housekeeping().gone(goneQueue, millis);
-        return ageMillis() > 0 && ageMillis() < millis ? Stream.concat(gone.stream(), machine.housekeeping().gone(imported, millis - ageMillis()).stream()).toList() : gone;
+        return ageMillis() > 0 && ageMillis() < millis
+                ? Stream.concat(gone.stream(), machine.housekeeping().gone(imported, millis - ageMillis()).stream())
+                        .toList()
+                : gone;
     }
 
     /** How much a round of expiry may remove. Beside publishes it outpaces them, but does not hurry. */

@@ -1,6 +1,5 @@
 package dev.skein.replication.shard;
 
-import dev.skein.replication.shard.channel.Threading;
 import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
@@ -15,6 +14,7 @@ import dev.skein.replication.shard.change.ChangeApplier;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.RunBuilder;
+import dev.skein.replication.shard.channel.Threading;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.dedup.PauseTable;
 import dev.skein.replication.shard.dedup.ProducerTable;
@@ -124,8 +124,9 @@ record SectionApplier(
     /** Publishes the messages from {@code from} on. */
     private Publication publish(SectionView section, ChannelKey[] keys, int ordinal, int from) {
         if (progress.policy.getChanges() && !progress.hasLevel(FeatureLevel.SAFE_DEFAULTS) && Threading.isIn(section)) {
- return new Publication.Postponed(Refusals.changesPending()); }
-Publication ofRoom = progress.hasParticipants() ? rooms.check(section) : null;
+            return new Publication.Postponed(Refusals.changesPending());
+        }
+        Publication ofRoom = progress.hasParticipants() ? rooms.check(section) : null;
         if (ofRoom != null && !isRepeat(section, keys, from)) {
             if (ofRoom instanceof Publication.Taken) {
                 rememberId(section, keys[0]);

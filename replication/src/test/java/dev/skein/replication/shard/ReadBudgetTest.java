@@ -1,27 +1,27 @@
 package dev.skein.replication.shard;
 
-import dev.skein.proto.node.v1.ReadFoldedRequest;
-import dev.skein.replication.shard.row.Keys;
-import dev.skein.proto.client.v1.FoldedHistoryRequest;
-import java.util.stream.Stream;
-import dev.skein.replication.store.Cursor;
 import static dev.skein.replication.shard.ChangingShard.change;
 import static dev.skein.replication.shard.ChangingShard.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.reflect.Reflection;
 import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.FoldedHistoryRequest;
 import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.ListedRoom;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.node.v1.ListedQuery;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +72,7 @@ class ReadBudgetTest {
 
         assertEquals(3, listed().getUnread());
         // One of these bounds the mentions, which spares their two cursors.
- assertEquals(new Cost(9, 1), cost(this::listed));
+        assertEquals(new Cost(9, 1), cost(this::listed));
     }
 
     @Test
@@ -105,37 +105,67 @@ class ReadBudgetTest {
         }
     }
 
-    @Test void aPageAroundAMessageOrOfAThreadCostsTheSameWhateverLiesBetween() {
-long parent = lastSerial;
-for (int i = 0; i < PAGE + 1; i++) { send(message("bob", "reply").setThread(parent)); }
-List<Cost> few = costsOfJumps(parent);
-for (int i = 0; i < 10 * PAGE; i++) { send(message("bob", "reply").setThread(i % 2 == 0 ? parent : parent - 1)); }
-assertEquals(List.of(new Cost(2, 3), new Cost(2, 2)), few);
-assertEquals(few, costsOfJumps(parent)); }
+    @Test
+    void aPageAroundAMessageOrOfAThreadCostsTheSameWhateverLiesBetween() {
+        long parent = lastSerial;
+        for (int i = 0; i < PAGE + 1; i++) {
+            send(message("bob", "reply").setThread(parent));
+        }
+        List<Cost> few = costsOfJumps(parent);
+        for (int i = 0; i < 10 * PAGE; i++) {
+            send(message("bob", "reply").setThread(i % 2 == 0 ? parent : parent - 1));
+        }
+        assertEquals(List.of(new Cost(2, 3), new Cost(2, 2)), few);
+        assertEquals(few, costsOfJumps(parent));
+    }
 
-@Test void aMentionOfEverybodyIsOneRowForAnyNumberOfParticipants() {
-for (int i = 0; i < 100; i++) {
-MessageBody.Builder add = MessageBody.newBuilder();
-add.getChangeBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM).getRoomBuilder().setAction(RoomAction.ROOM_ACTION_ADD).setUser("user" + i);
-send(add); }
-send(message("bob", "all").setMentionsEverybody(true));
-long before = mentionRows();
-send(message("bob", "all again").setMentionsEverybody(true));
-assertEquals(before + 1, mentionRows());
-assertEquals(2, listed().getMentions()); }
+    @Test
+    void aMentionOfEverybodyIsOneRowForAnyNumberOfParticipants() {
+        for (int i = 0; i < 100; i++) {
+            MessageBody.Builder add = MessageBody.newBuilder();
+            add.getChangeBuilder()
+                    .setKind(ChangeKind.CHANGE_KIND_ROOM)
+                    .getRoomBuilder()
+                    .setAction(RoomAction.ROOM_ACTION_ADD)
+                    .setUser("user" + i);
+            send(add);
+        }
+        send(message("bob", "all").setMentionsEverybody(true));
+        long before = mentionRows();
+        send(message("bob", "all again").setMentionsEverybody(true));
+        assertEquals(before + 1, mentionRows());
+        assertEquals(2, listed().getMentions());
+    }
 
-private long mentionRows() {
-long rows = 0;
-try (Cursor cursor = shard.store.ascending(Keys.start(Keys.MENTIONS), Keys.end(Keys.MENTIONS))) { while (cursor.next()) { rows++; } }
-return rows; }
+    private long mentionRows() {
+        long rows = 0;
+        try (Cursor cursor = shard.store.ascending(Keys.start(Keys.MENTIONS), Keys.end(Keys.MENTIONS))) {
+            while (cursor.next()) {
+                rows++;
+            }
+        }
+        return rows;
+    }
 
-private List<Cost> costsOfJumps(long parent) {
-FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder().setChannel(TestShard.ROOM).setUser("ann").setLimit(PAGE).build();
-return Stream.of(page.toBuilder().setAround(parent - PAGE), page.toBuilder().setThread(parent))
-.map(each -> ReadFoldedRequest.newBuilder().setBytesMax(1 << 20).setPage(each).build())
-.map(each -> cost(() -> assertEquals(PAGE, shard.machine.readFolded(each).getPage().getMessagesCount()))).toList(); }
+    private List<Cost> costsOfJumps(long parent) {
+        FoldedHistoryRequest page = FoldedHistoryRequest.newBuilder()
+                .setChannel(TestShard.ROOM)
+                .setUser("ann")
+                .setLimit(PAGE)
+                .build();
+        return Stream.of(
+                        page.toBuilder().setAround(parent - PAGE),
+                        page.toBuilder().setThread(parent))
+                .map(each -> ReadFoldedRequest.newBuilder()
+                        .setBytesMax(1 << 20)
+                        .setPage(each)
+                        .build())
+                .map(each -> cost(() -> assertEquals(
+                        PAGE, shard.machine.readFolded(each).getPage().getMessagesCount())))
+                .toList();
+    }
 
-private ListedRoom listed() {
+    private ListedRoom listed() {
         return shard.machine
                 .readRooms(ReadRoomsRequest.newBuilder()
                         .setUser("ann")

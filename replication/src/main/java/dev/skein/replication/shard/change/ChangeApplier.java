@@ -1,7 +1,5 @@
 package dev.skein.replication.shard.change;
 
-import java.time.Instant;
-import dev.skein.replication.shard.row.Refusals;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
@@ -32,10 +30,12 @@ import dev.skein.replication.shard.dedup.Publication;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,8 +75,11 @@ public final class ChangeApplier implements RemovalListener {
     /** A refusal, or the receipt of an earlier change with the same effect. Null if the change is to be stored. */
     public @Nullable Publication check(ChannelKey channel, SectionView section) {
         MessageBody message = MessageFields.decode(section.message(0));
-        if (message.getTimeMs() > progress.logTime) { return new Publication.Postponed(Refusals.malformed("time", Instant.ofEpochMilli(message.getTimeMs()), "a time in the past")); }
-ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
+        if (message.getTimeMs() > progress.logTime) {
+            return new Publication.Postponed(
+                    Refusals.malformed("time", Instant.ofEpochMilli(message.getTimeMs()), "a time in the past"));
+        }
+        ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
         return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, section, message, progress))
                 .verdict();
     }

@@ -1,7 +1,5 @@
 package dev.skein.replication.shard.change;
 
-import java.util.Comparator;
-import java.util.Optional;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.ChangeKind;
@@ -16,9 +14,11 @@ import dev.skein.replication.store.StoreReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -92,8 +92,11 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
     }
 
     /** The newest readable message or reply. */
- Optional<Located> newest() { return Stream.of(firstOriginal(0, 1, head.lastSerial, false), original(newestReply(1, head.lastSerial)))
- .flatMap(Stream::ofNullable).map(Original::message).max(Comparator.comparingLong(Located::serial));
+    Optional<Located> newest() {
+        return Stream.of(firstOriginal(0, 1, head.lastSerial, false), original(newestReply(1, head.lastSerial)))
+                .flatMap(Stream::ofNullable)
+                .map(Original::message)
+                .max(Comparator.comparingLong(Located::serial));
     }
 
     /** A readable message's edits and appends after a serial, in order. */

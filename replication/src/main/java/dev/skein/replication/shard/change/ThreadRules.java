@@ -1,6 +1,5 @@
 package dev.skein.replication.shard.change;
 
-import java.util.Optional;
 import dev.skein.core.Checks;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
@@ -9,6 +8,7 @@ import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.Errors;
 import dev.skein.wire.MessageTimes;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a channel takes replies and imported messages. Each method returns null, or why not. */
@@ -28,7 +28,7 @@ record ThreadRules(ChangeRows rows, long logTime) {
     @Nullable
     Error imported(Iterable<MessageBody> messages) {
         Optional<Located> present = rows.newest();
- long newest = present.map(Located::shownMillis).orElse(0L);
+        long newest = present.map(Located::shownMillis).orElse(0L);
         for (MessageBody each : messages) {
             long millis = MessageTimes.of(each, logTime);
             if (millis < newest || millis > logTime) {
@@ -38,8 +38,13 @@ record ThreadRules(ChangeRows rows, long logTime) {
                 return Refusals.malformed("time", Instant.ofEpochMilli(millis), expected);
             }
             if (present.filter(last -> !last.label().isImported()).isPresent()) {
- return Refusals.malformed("time", Instant.ofEpochMilli(millis), "none, because the channel has a message that was not imported"); }
- newest = millis; }
+                return Refusals.malformed(
+                        "time",
+                        Instant.ofEpochMilli(millis),
+                        "none, because the channel has a message that was not imported");
+            }
+            newest = millis;
+        }
         return null;
     }
 }

@@ -1,16 +1,16 @@
 package dev.skein.replication.shard.channel;
 
-import dev.skein.replication.shard.row.MessageFields;
-import java.util.stream.IntStream;
-import dev.skein.wire.SectionView;
 import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.MessageTimes;
+import dev.skein.wire.SectionView;
+import java.util.stream.IntStream;
 
 /**
  * The part of a {@link Label} that places a message in a conversation. From feature level 9 on.
@@ -49,10 +49,16 @@ public record Threading(long thread, ImmutableLongArray mentions, long importedM
     }
 
     /** Whether some message is a reply, has a mention or is imported. */
- public static boolean isIn(SectionView section) { return IntStream.range(0, section.messages()).mapToObj(i -> MessageFields.decode(section.message(i)))
- .anyMatch(body -> body.getThread() != 0 || body.getMentionsCount() > 0 || body.getMentionsEverybody() || MessageTimes.isImported(body)); }
+    public static boolean isIn(SectionView section) {
+        return IntStream.range(0, section.messages())
+                .mapToObj(i -> MessageFields.decode(section.message(i)))
+                .anyMatch(body -> body.getThread() != 0
+                        || body.getMentionsCount() > 0
+                        || body.getMentionsEverybody()
+                        || MessageTimes.isImported(body));
+    }
 
-/** The start of a label's user; 0 for nobody. */
+    /** The start of a label's user; 0 for nobody. */
     public static long user(ByteString label) {
         return label.isEmpty() ? 0 : label.asReadOnlyByteBuffer().getLong();
     }

@@ -98,7 +98,8 @@ final class RoomDraft {
                         .clearStaysOut()
                         .clearAway()
                         .setJoinedSerial(serial)
-                        .setJoinedMs(timeMillis).setDeletedSerial(room.getDeletedSerial())
+                        .setJoinedMs(timeMillis)
+                        .setDeletedSerial(room.getDeletedSerial())
                         .setHistoryHidden(room.getHideHistory()));
     }
 

@@ -42,7 +42,8 @@ final class RoomWriter {
         for (ParticipantRecord user : room.getDeleted() ? List.<ParticipantRecord>of() : state.getParticipantsList()) {
             ParticipantRecord restored = user.toBuilder()
                     .clearUser()
-                    .setJoinedSerial(Math.min(user.getJoinedSerial(), lastSerial + 1)).setDeletedSerial(Math.min(user.getDeletedSerial(), lastSerial))
+                    .setJoinedSerial(Math.min(user.getJoinedSerial(), lastSerial + 1))
+                    .setDeletedSerial(Math.min(user.getDeletedSerial(), lastSerial))
                     .build();
             if (isCurrent() && RoomRows.owns(user) && !RoomRows.owns(rows.participant(channel, user.getUser()))) {
                 room.setOwners(room.getOwners() + 1);

@@ -41,7 +41,11 @@ public final class Publisher {
     private record Charge(PendingPublish pending, long share, Turns<PublishShares.Lane>.Turn turn) {}
 
     /** @param refusal null if it only waits behind others */
-    private record Held(PendingPublish pending, @Nullable CompletableFuture<Optional<Error>> refusal) { boolean isDecided() { return refusal == null || refusal.isDone(); } }
+    private record Held(PendingPublish pending, @Nullable CompletableFuture<Optional<Error>> refusal) {
+        boolean isDecided() {
+            return refusal == null || refusal.isDone();
+        }
+    }
 
     private final Parts parts;
     private final Loop loop;
@@ -54,7 +58,7 @@ public final class Publisher {
     private final Set<PendingPublish> awaitingTurn = new LinkedHashSet<>(0);
 
     /** The publishes that wait for a {@link BlockCheck}, and those behind them in their shard, in order. */
- private final Map<ShardId, Queue<Held>> held = new HashMap<>(0);
+    private final Map<ShardId, Queue<Held>> held = new HashMap<>(0);
 
     private final Sender sender = new Sender();
 
@@ -232,16 +236,35 @@ public final class Publisher {
         });
     }
 
-private void submit(PendingPublish pending) { ShardId shard = pending.publish.shard(); CompletableFuture<Optional<Error>> refusal = parts.blocks.begin(pending.publish);
- if (refusal == null && !held.containsKey(shard)) { enterLane(pending); return; }
- held.computeIfAbsent(shard, _ -> new ArrayDeque<>()).add(new Held(pending, refusal));
- if (refusal != null) { var _ = refusal.thenRunAsync(() -> releaseHeld(shard), loop::execute); } }
+    private void submit(PendingPublish pending) {
+        ShardId shard = pending.publish.shard();
+        CompletableFuture<Optional<Error>> refusal = parts.blocks.begin(pending.publish);
+        if (refusal == null && !held.containsKey(shard)) {
+            enterLane(pending);
+            return;
+        }
+        held.computeIfAbsent(shard, _ -> new ArrayDeque<>()).add(new Held(pending, refusal));
+        if (refusal != null) {
+            var _ = refusal.thenRunAsync(() -> releaseHeld(shard), loop::execute);
+        }
+    }
 
-private void releaseHeld(ShardId shard) {
- for (Queue<Held> queue = held.get(shard); queue != null && queue.element().isDecided(); queue = held.get(shard)) {
- Held first = queue.remove(); if (queue.isEmpty()) { held.remove(shard); }
- Optional<Error> refusal = first.refusal == null ? Optional.empty() : first.refusal.join();
- if (refusal.isPresent()) { first.pending.answer(new PublishOutcome.Refused(refusal.get())); } else { enterLane(first.pending); } } }
+    private void releaseHeld(ShardId shard) {
+        for (Queue<Held> queue = held.get(shard);
+                queue != null && queue.element().isDecided();
+                queue = held.get(shard)) {
+            Held first = queue.remove();
+            if (queue.isEmpty()) {
+                held.remove(shard);
+            }
+            Optional<Error> refusal = first.refusal == null ? Optional.empty() : first.refusal.join();
+            if (refusal.isPresent()) {
+                first.pending.answer(new PublishOutcome.Refused(refusal.get()));
+            } else {
+                enterLane(first.pending);
+            }
+        }
+    }
 
     private void enterLane(PendingPublish pending) {
         lanes.computeIfAbsent(pending.publish.shard(), this::newLane).submit(pending);

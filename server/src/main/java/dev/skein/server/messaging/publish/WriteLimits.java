@@ -1,9 +1,5 @@
 package dev.skein.server.messaging.publish;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import dev.skein.replication.ReplicationException;
-import java.util.concurrent.CompletableFuture;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.Checks;
@@ -25,8 +21,14 @@ import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +73,9 @@ public final class WriteLimits {
     private final TimeSource time;
     private final Cache<Key, Buckets> users;
     private final Cache<Reader, RateBucket> readers;
- 
-/** The last unfinished call of each user that marks all rooms. */
-private final Map<Reader, CompletableFuture<?>> markingAll = new ConcurrentHashMap<>();
+
+    /** The last unfinished call of each user that marks all rooms. */
+    private final Map<Reader, CompletableFuture<?>> markingAll = new ConcurrentHashMap<>();
 
     private record Reader(String channel, long share) {}
 
@@ -179,16 +181,24 @@ private final Map<Reader, CompletableFuture<?>> markingAll = new ConcurrentHashM
     }
 
     /** Runs a user's calls that mark all rooms one after the other, so that only the first finds anything to write. */
- public <T> CompletableFuture<T> inTurn(String namespace, String user, Supplier<CompletableFuture<T>> call, Executor executor) {
- Reader reader = new Reader(namespace, Caller.shareOfUser(user));
- CompletableFuture<?> ended = new CompletableFuture<>();
- CompletableFuture<?> earlier = Objects.requireNonNullElse(markingAll.put(reader, ended), CompletableFuture.completedFuture(null));
- return earlier.thenComposeAsync(_ -> call.get(), executor).whenComplete((_, _) -> { markingAll.remove(reader, ended); ended.complete(null); }); }
+    public <T> CompletableFuture<T> inTurn(
+            String namespace, String user, Supplier<CompletableFuture<T>> call, Executor executor) {
+        Reader reader = new Reader(namespace, Caller.shareOfUser(user));
+        CompletableFuture<?> ended = new CompletableFuture<>();
+        CompletableFuture<?> earlier =
+                Objects.requireNonNullElse(markingAll.put(reader, ended), CompletableFuture.completedFuture(null));
+        return earlier.thenComposeAsync(_ -> call.get(), executor).whenComplete((_, _) -> {
+            markingAll.remove(reader, ended);
+            ended.complete(null);
+        });
+    }
 
- /** Counts such a call like a marker in one more channel. Returns its refusal, or null. */
- public @Nullable Error takeMarkerOfAll(String namespace, String user) { return takeMarker(namespace, Caller.shareOfUser(user)); }
+    /** Counts such a call like a marker in one more channel. Returns its refusal, or null. */
+    public @Nullable Error takeMarkerOfAll(String namespace, String user) {
+        return takeMarker(namespace, Caller.shareOfUser(user));
+    }
 
-/** The refusal of a user who has had too many refusals, or null. A publish hook need not be asked then. */
+    /** The refusal of a user who has had too many refusals, or null. A publish hook need not be asked then. */
     public @Nullable Error flooding(String namespace, long share) {
         Buckets buckets = users.getIfPresent(
                 new Key(namespace, share, shards.rooms(namespace).getUserWritesPerSecond()));

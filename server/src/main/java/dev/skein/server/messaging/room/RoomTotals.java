@@ -1,11 +1,11 @@
 package dev.skein.server.messaging.room;
 
-import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MarkAllReadResponse;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.client.v1.Totals;
 import dev.skein.proto.client.v1.TotalsRequest;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ReadRoomsRequest;
 import dev.skein.proto.node.v1.ReadRoomsResponse;
@@ -47,19 +47,26 @@ public record RoomTotals(RoomReads reads, Publisher.Parts publishing) {
     }
 
     public CompletableFuture<MarkAllReadResponse> markAllRead(TotalsRequest request) {
- Loop loop = reads.source().loops().of(request.getUser().hashCode());
- return publishing.limits().inTurn(request.getNamespace(), request.getUser(), () -> markUnread(request, loop), loop::execute); }
+        Loop loop = reads.source().loops().of(request.getUser().hashCode());
+        return publishing
+                .limits()
+                .inTurn(request.getNamespace(), request.getUser(), () -> markUnread(request, loop), loop::execute);
+    }
 
- private CompletableFuture<MarkAllReadResponse> markUnread(TotalsRequest request, Loop loop) {
+    private CompletableFuture<MarkAllReadResponse> markUnread(TotalsRequest request, Loop loop) {
         return ask(request, MARKED_MAX + 1)
                 .thenComposeAsync(
                         shards -> {
                             List<UnreadRoom> unread = shards.complete().stream()
                                     .flatMap(shard -> shard.getUnreadList().stream())
                                     .toList();
-                            Error tooSoon = unread.isEmpty() ? null : publishing.limits().takeMarkerOfAll(request.getNamespace(), request.getUser());
- if (tooSoon != null) { throw new ReplicationException(tooSoon); }
-Publisher publisher = new Publisher(publishing, loop);
+                            Error tooSoon = unread.isEmpty()
+                                    ? null
+                                    : publishing.limits().takeMarkerOfAll(request.getNamespace(), request.getUser());
+                            if (tooSoon != null) {
+                                throw new ReplicationException(tooSoon);
+                            }
+                            Publisher publisher = new Publisher(publishing, loop);
                             CompletableFuture<?>[] markers = unread.stream()
                                     .limit(MARKED_MAX)
                                     .map(room -> mark(publisher, request.getUser(), room))

@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.client.Mentions;
 import dev.skein.benchmarks.audience.Tokens;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
@@ -16,6 +15,7 @@ import dev.skein.benchmarks.system.RunningGateways;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Credential;
 import dev.skein.client.FoldedQuery;
+import dev.skein.client.Mentions;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.RoomChange;
 import dev.skein.client.RoomQuery;
@@ -112,11 +112,13 @@ final class Participants implements OwnWorkload {
             add("large", half, shape.subscribers());
             double heapPerParticipant = (heapBytes() - heapBefore) / half;
             OutgoingMessage toEverybody = text.withMentions(Mentions.EVERYBODY);
-publishRatio(text, settings.warmup().dividedBy(2)); double publishes = publishRatio(text, settings.measure());
-double mentions = publishRatio(toEverybody, settings.measure());
+            publishRatio(text, settings.warmup().dividedBy(2));
+            double publishes = publishRatio(text, settings.measure());
+            double mentions = publishRatio(toEverybody, settings.measure());
             lists(settings.warmup().dividedBy(2));
             return lists(settings.measure())
-                    .with(Figure.LARGE_BY_SMALL_ROOM, publishes).with(Figure.MENTION_LARGE_BY_SMALL_ROOM, mentions)
+                    .with(Figure.LARGE_BY_SMALL_ROOM, publishes)
+                    .with(Figure.MENTION_LARGE_BY_SMALL_ROOM, mentions)
                     .with(Figure.HEAP_PER_PARTICIPANT, heapPerParticipant);
         }
 

@@ -1,7 +1,5 @@
 package dev.skein.systemtests.backup;
 
-import dev.skein.client.Room;
-import dev.skein.client.FoldedQuery;
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.texts;
@@ -15,9 +13,11 @@ import dev.skein.backup.model.RestoreReport;
 import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.FoldedMessage;
+import dev.skein.client.FoldedQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Participant;
 import dev.skein.client.ParticipantQuery;
+import dev.skein.client.Room;
 import dev.skein.client.RoomChange;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceChange;
@@ -143,24 +143,33 @@ class UndoRemovalsIT extends SingleNodeBackups {
         assertTrue(hasNote(report, "since the increment before it (1 in twice:old)"), report::toString);
     }
 
-    @Test void aDeletedRoomComesBackClosedAndItsNameIsNotFree() {
- createNamespace(NamespaceSpec.named("back").withShards(1).withChanges().withParticipants());
- changeRoom("back:a", RoomChange.create().withOpen(true).withDescription("1"), RoomChange.add("eve"));
- client.blocking().publish("back:a", OutgoingMessage.of("plans"));
- create("back");
- changeRoom("back:a", RoomChange.ban("eve"));
- Instant until = moment();
- changeRoom("back:a", RoomChange.delete(), RoomChange.create(), RoomChange.add("eve"));
- create("back");
+    @Test
+    void aDeletedRoomComesBackClosedAndItsNameIsNotFree() {
+        createNamespace(NamespaceSpec.named("back").withShards(1).withChanges().withParticipants());
+        changeRoom("back:a", RoomChange.create().withOpen(true).withDescription("1"), RoomChange.add("eve"));
+        client.blocking().publish("back:a", OutgoingMessage.of("plans"));
+        create("back");
+        changeRoom("back:a", RoomChange.ban("eve"));
+        Instant until = moment();
+        changeRoom("back:a", RoomChange.delete(), RoomChange.create(), RoomChange.add("eve"));
+        create("back");
 
- RestoreReport report = undo("back", until);
+        RestoreReport report = undo("back", until);
 
- Room room = await(client.rooms().describe("back-copy:a"));
- assertEquals(List.of(false, 0, Optional.of("1")), List.of(room.open(), room.participants(), room.description()));
- assertTrue(hasNote(report, "add those again"), report::toString);
- assertEquals("plans", client.blocking().foldedHistory(FoldedQuery.newest("back-copy:a")).messages().getFirst().text()); }
+        Room room = await(client.rooms().describe("back-copy:a"));
+        assertEquals(
+                List.of(false, 0, Optional.of("1")), List.of(room.open(), room.participants(), room.description()));
+        assertTrue(hasNote(report, "add those again"), report::toString);
+        assertEquals(
+                "plans",
+                client.blocking()
+                        .foldedHistory(FoldedQuery.newest("back-copy:a"))
+                        .messages()
+                        .getFirst()
+                        .text());
+    }
 
-@Test
+    @Test
     void aMuteWhoseChangeWasPurgedStillHolds() {
         createNamespace(NamespaceSpec.named("mute").withShards(1).withChanges().withParticipants());
         changeRoom("mute:a", RoomChange.create());

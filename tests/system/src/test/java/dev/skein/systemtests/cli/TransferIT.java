@@ -1,17 +1,25 @@
 package dev.skein.systemtests.cli;
 
 import static dev.skein.core.testing.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterables;
 import dev.skein.cli.SkeinCli;
-import dev.skein.client.Change;
-import dev.skein.client.Credential;
-import dev.skein.client.HistoryQuery;
-import dev.skein.client.Message;
+import dev.skein.client.BlockingRooms;
+import dev.skein.client.FoldedMessage;
+import dev.skein.client.FoldedQuery;
+import dev.skein.client.ListedRoom;
+import dev.skein.client.Mentions;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
+import dev.skein.client.RoomQuery;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
+import dev.skein.client.Totals;
 import dev.skein.server.embedded.EmbeddedCluster;
 import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
@@ -19,32 +27,18 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import dev.skein.client.FoldedQuery;
-import dev.skein.client.FoldedMessage;
-import dev.skein.client.BlockingRooms;
-import dev.skein.client.RoomQuery;
-import dev.skein.client.ListedRoom;
-import dev.skein.client.Totals;
-import dev.skein.client.Mentions;
-import dev.skein.client.Reason;
-import dev.skein.client.SkeinException;
-import com.google.common.collect.Iterables;
-import java.util.stream.Collectors;
-import java.time.Instant;
-import java.util.Map;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 
 /** {@code skein import} and {@code skein export}. */
 @Timeout(120)
@@ -68,9 +62,11 @@ class TransferIT {
     private static String endpoint;
     private static int namespaces;
 
-    @TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
-    @BeforeAll static void start(@TempDir Path data) throws IOException {
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
         TestNodes nodes = new TestNodes(data, "[{name: default, shards: 1}]", "us");
         cluster = nodes.start();
         endpoint = nodes.client("us");
@@ -78,28 +74,42 @@ class TransferIT {
         eventually(() -> client.blocking().publish("ready", OutgoingMessage.of("1")));
     }
 
-    @AfterAll static void stop() { client.close(); cluster.close(); }
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
 
-    @Test void importedMessagesKeepTheirTimesAndAreNotUnread() throws IOException {
+    @Test
+    void importedMessagesKeepTheirTimesAndAreNotUnread() throws IOException {
         String namespace = namespace();
 
-        assertEquals("imported 4 messages into 2 rooms; 0 were there already; skipped: 0\n", importText(namespace, LINES));
+        assertEquals(
+                "imported 4 messages into 2 rooms; 0 were there already; skipped: 0\n", importText(namespace, LINES));
 
         FoldedQuery plans = FoldedQuery.newest(namespace + ":plans");
         FoldedMessage first = client.blocking().foldedHistory(plans).messages().getFirst();
         assertEquals(Instant.parse("2024-01-01T00:00:00Z"), first.message().time());
         assertTrue(first.message().imported());
-        assertEquals(Instant.parse("2024-03-01T00:00:00Z"), first.replies().orElseThrow().lastTime());
+        assertEquals(
+                Instant.parse("2024-03-01T00:00:00Z"),
+                first.replies().orElseThrow().lastTime());
         assertEquals(List.of("1"), texts(plans.withPinned()));
         assertEquals(List.of("2"), texts(plans.withThread(first.serial())));
-        assertEquals(List.of("3"), texts(plans.withAt(Instant.parse("2024-02-01T00:00:00Z")).withLimit(1)));
+        assertEquals(
+                List.of("3"),
+                texts(plans.withAt(Instant.parse("2024-02-01T00:00:00Z")).withLimit(1)));
         BlockingRooms ofBob = client.blocking().rooms().forUser("bob");
-        assertEquals(List.of(Instant.parse("2024-06-01T00:00:00Z"), Instant.parse("2024-05-01T00:00:00Z")),
-            ofBob.list(RoomQuery.of(namespace).fromLeaders()).rooms().stream().map(ListedRoom::activity).toList());
+        assertEquals(
+                List.of(Instant.parse("2024-06-01T00:00:00Z"), Instant.parse("2024-05-01T00:00:00Z")),
+                ofBob.list(RoomQuery.of(namespace).fromLeaders()).rooms().stream()
+                        .map(ListedRoom::activity)
+                        .toList());
         assertEquals(new Totals(0, 0, 0, false, false), ofBob.totals(namespace));
     }
 
-    @Test void anImportOfAnExportGivesTheSameExport() throws IOException {
+    @Test
+    void anImportOfAnExportGivesTheSameExport() throws IOException {
         String source = namespace();
         String target = namespace();
         importText(source, LINES);
@@ -108,19 +118,31 @@ class TransferIT {
         importText(target, exported);
 
         assertEquals(exported, export(target));
-        assertEquals(List.of(true, true, true, true), Stream.of("banned", "pinned", "edited", "+1").map(exported::contains).toList());
-        assertEquals(1, export(source + ":plans --user bob").lines().filter(line -> line.contains("\"data\"")).count());
+        assertEquals(
+                List.of(true, true, true, true),
+                Stream.of("banned", "pinned", "edited", "+1")
+                        .map(exported::contains)
+                        .toList());
+        assertEquals(
+                1,
+                export(source + ":plans --user bob")
+                        .lines()
+                        .filter(line -> line.contains("\"data\""))
+                        .count());
     }
 
-    @Test void aSecondRunAddsOnlyWhatIsMissing() throws IOException {
+    @Test
+    void aSecondRunAddsOnlyWhatIsMissing() throws IOException {
         String namespace = namespace();
         importText(namespace, LINES.lines().limit(6).collect(Collectors.joining("\n")));
 
-        assertEquals("imported 2 messages into 2 rooms; 2 were there already; skipped: 0\n", importText(namespace, LINES));
+        assertEquals(
+                "imported 2 messages into 2 rooms; 2 were there already; skipped: 0\n", importText(namespace, LINES));
         assertEquals(List.of("1", "3"), texts(FoldedQuery.newest(namespace + ":plans")));
     }
 
-    @Test void aDryRunAndAMalformedFileWriteNothing() throws IOException {
+    @Test
+    void aDryRunAndAMalformedFileWriteNothing() throws IOException {
         String namespace = namespace();
         Path good = Files.writeString(directory.resolve("good.jsonl"), "\uFEFF" + LINES.replace("\n", "\r\n"));
         Path bad = Files.writeString(directory.resolve("bad.jsonl"), LINES + "{\"type\":\"room\",\"rom\":\"x\"}");
@@ -131,22 +153,27 @@ class TransferIT {
         assertEquals("", export(namespace));
     }
 
-    @Test void aRoomThatIsInUseIsSkipped() throws IOException {
+    @Test
+    void aRoomThatIsInUseIsSkipped() throws IOException {
         String namespace = namespace();
         client.blocking().rooms().forUser("zoe").change(namespace + ":plans", RoomChange.create());
 
-        assertTrue(skein(1, "import " + namespace + " " + Files.writeString(directory.resolve("in.jsonl"), LINES)).contains("skipped " + namespace + ":plans: "));
+        assertTrue(skein(1, "import " + namespace + " " + Files.writeString(directory.resolve("in.jsonl"), LINES))
+                .contains("skipped " + namespace + ":plans: "));
         assertEquals(List.of(), texts(FoldedQuery.newest(namespace + ":plans")));
     }
 
-    @Test void aSlackExportGivesNamesThreadsAndReactions() throws IOException {
+    @Test
+    void aSlackExportGivesNamesThreadsAndReactions() throws IOException {
         String namespace = namespace();
         Map<String, String> files = Map.of(
-            "users.json", "[{'id':'U1','name':'ann'},{'id':'U2','name':'bob'}]",
-            "channels.json", "[{'name':'dev','creator':'U1','members':['U1','U2'],'topic':{'value':'Builds'}}]",
-            "dev/2024-01-01.json", "[{'user':'U2','ts':'1704067100.000100','subtype':'channel_join'},"
-              + "{'user':'U1','ts':'1704067200.000100','text':'<@U2> a &lt; b','reactions':[{'name':'eyes','users':['U2']}]}]",
-            "dev/2024-01-02.json", "[{'user':'U2','ts':'1704153600.5','thread_ts':'1704067200.000100','text':'yes'}]");
+                "users.json", "[{'id':'U1','name':'ann'},{'id':'U2','name':'bob'}]",
+                "channels.json", "[{'name':'dev','creator':'U1','members':['U1','U2'],'topic':{'value':'Builds'}}]",
+                "dev/2024-01-01.json",
+                        "[{'user':'U2','ts':'1704067100.000100','subtype':'channel_join'},"
+                                + "{'user':'U1','ts':'1704067200.000100','text':'<@U2> a &lt; b','reactions':[{'name':'eyes','users':['U2']}]}]",
+                "dev/2024-01-02.json",
+                        "[{'user':'U2','ts':'1704153600.5','thread_ts':'1704067200.000100','text':'yes'}]");
         Path file = directory.resolve("slack.zip");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
             for (var each : files.entrySet()) {
@@ -157,14 +184,17 @@ class TransferIT {
 
         assertTrue(skein(0, "import " + namespace + " " + file).contains("a notice of Slack: channel_join"));
 
-        FoldedMessage only = Iterables.getOnlyElement(client.blocking().foldedHistory(FoldedQuery.newest(namespace + ":dev")).messages());
+        FoldedMessage only = Iterables.getOnlyElement(client.blocking()
+                .foldedHistory(FoldedQuery.newest(namespace + ":dev"))
+                .messages());
         assertEquals("{\"text\":\"@bob a < b\"}", only.text());
         assertEquals(Mentions.of("bob"), only.message().mentions());
         assertEquals(List.of(new FoldedMessage.Reaction(":eyes:", 1, false)), only.reactions());
         assertEquals(1, only.replies().orElseThrow().count());
     }
 
-    @Test void ageRetentionUsesTheOriginalTimes() throws IOException {
+    @Test
+    void ageRetentionUsesTheOriginalTimes() throws IOException {
         String namespace = namespace();
         importText(namespace, LINES);
         client.blocking().publish(namespace + ":plans", OutgoingMessage.of("5"));
@@ -173,7 +203,10 @@ class TransferIT {
 
         eventually(() -> assertEquals(List.of("5"), texts(FoldedQuery.newest(namespace + ":plans"))));
         OutgoingMessage late = OutgoingMessage.of("6").withTime(Instant.now().minusSeconds(3_600));
-        assertEquals(Reason.INVALID_ARGUMENT, assertThrows(SkeinException.class, () -> client.blocking().publish(namespace + ":plans", late)).reason());
+        assertEquals(
+                Reason.INVALID_ARGUMENT,
+                assertThrows(SkeinException.class, () -> client.blocking().publish(namespace + ":plans", late))
+                        .reason());
     }
 
     private static String namespace() {
@@ -183,7 +216,8 @@ class TransferIT {
     }
 
     private String importText(String namespace, String lines) throws IOException {
-        return skein(0, "import " + namespace + " " + Files.writeString(directory.resolve("in.jsonl"), lines)).replaceAll(".* messages read, .*\n", "");
+        return skein(0, "import " + namespace + " " + Files.writeString(directory.resolve("in.jsonl"), lines))
+                .replaceAll(".* messages read, .*\n", "");
     }
 
     private String export(String what) throws IOException {
@@ -193,11 +227,16 @@ class TransferIT {
         return Files.readString(file);
     }
 
-    private static List<String> texts(FoldedQuery query) { return client.blocking().foldedHistory(query).messages().stream().map(FoldedMessage::text).toList(); }
+    private static List<String> texts(FoldedQuery query) {
+        return client.blocking().foldedHistory(query).messages().stream()
+                .map(FoldedMessage::text)
+                .toList();
+    }
 
     private static String skein(int exitCode, String command) {
         StringWriter printed = new StringWriter();
-        int actual = SkeinCli.execute(new PrintWriter(printed), new PrintWriter(printed), (command + " --endpoints " + endpoint).split(" "));
+        int actual = SkeinCli.execute(
+                new PrintWriter(printed), new PrintWriter(printed), (command + " --endpoints " + endpoint).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }

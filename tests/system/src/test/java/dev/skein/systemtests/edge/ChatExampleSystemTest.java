@@ -197,7 +197,10 @@ class ChatExampleSystemTest {
                         PublishOptions.defaults())
                 .join();
         String badge = "document.querySelector('[href$=staff] .badge')?.textContent";
-        Page ann = signIn("ann", "ap", "staff", 1_200).await("shows('Build 0 ')").click("#latest").await("shows('Build 119')");
+        Page ann = signIn("ann", "ap", "staff", 1_200)
+                .await("shows('Build 0 ')")
+                .click("#latest")
+                .await("shows('Build 119')");
         Page otherDevice = signIn("bob", "ap", "general", 900).await(badge + " === '100+'");
         Page bob = signIn("bob", "eu", "staff", 375).click("#latest");
         otherDevice.await(badge + " === ''");
@@ -213,7 +216,7 @@ class ChatExampleSystemTest {
                     ann.evaluate("document.querySelector('#typing').textContent")
                             .asString());
         });
-        
+
         bob.click("#messages li:last-child .text").picture(Page.pictures().resolve("chat-phone.png"), false);
         assertEquals(375, bob.evaluate("document.documentElement.scrollWidth").asInt());
 
@@ -271,9 +274,10 @@ class ChatExampleSystemTest {
 
         lou.click("[aria-label='Mute max']").await("!document.querySelector('[aria-label$=kay]')");
         max.await(text("#participants li:last-child", "maxmuted"));
-max.await("document.querySelector('#text').disabled && document.querySelector('#restriction').textContent.includes('muted')");
-lou.click("[aria-label='Ban max']").click("#yes");
-max.await("!document.querySelector('#notice').hidden").click("#join").type("games\n");
+        max.await(
+                "document.querySelector('#text').disabled && document.querySelector('#restriction').textContent.includes('muted')");
+        lou.click("[aria-label='Ban max']").click("#yes");
+        max.await("!document.querySelector('#notice').hidden").click("#join").type("games\n");
         max.await(text("#problem", "That name is taken, or you are banned there."));
         lou.click("[aria-label='Unban max']").await("!document.querySelector('.unban')");
 
@@ -296,42 +300,73 @@ max.await("!document.querySelector('#notice').hidden").click("#join").type("game
         oda.click("[href$=general]").click("#rooms a").await(text("#rooms .badge", ""));
         ned.click("#leave");
         ned.await(text("#notice:not([hidden])", "You have left @ oda."));
-oda.await(text("#title", "@ ned")).click("[aria-label='Block ned']").await("!!document.querySelector('.unban')");
-ned.click("#direct").type("oda\n").await(text("#restriction", "oda has blocked you.")).await("shows('ned Psst')");
-List.of(ned, oda).forEach(Page::assertNoProblems);
+        oda.await(text("#title", "@ ned"))
+                .click("[aria-label='Block ned']")
+                .await("!!document.querySelector('.unban')");
+        ned.click("#direct")
+                .type("oda\n")
+                .await(text("#restriction", "oda has blocked you."))
+                .await("shows('ned Psst')");
+        List.of(ned, oda).forEach(Page::assertNoProblems);
     }
 
-    @Test void onAPhoneAUserFollowsAMentionIntoAnOldThreadAndRepliesWhileTheOthersRegionIsDown() throws IOException {
-String room = "chat:release";
-Page pia = signIn("pia", "us", "general", 1_200);
-Page rex = signIn("rex", "eu", "general", 375);
-chat.operator.blocking().rooms().forUser("pia").change(room, RoomChange.create());
-long parent = chat.operator.blocking().publish(room, saying("pia", "Which day suits for the release?")).serial();
-chat.operator.publish(room, IntStream.range(0, 200).mapToObj(i -> saying("ci", "Build " + i + " passed.")).toList(), PublishOptions.defaults()).join();
-chat.operator.blocking().rooms().change(room, RoomChange.add("rex"));
-chat.operator.blocking().publish(room, saying("pia", "The notes are ready.").withThread(parent));
-pia.evaluate("location.hash = 'release?thread=" + parent + "'");
-pia.await("shows('notes')").awaitFocus("#text").type("@rex does Tuesday work for you?\n").await("shows('Tuesday')");
+    @Test
+    void onAPhoneAUserFollowsAMentionIntoAnOldThreadAndRepliesWhileTheOthersRegionIsDown() throws IOException {
+        String room = "chat:release";
+        Page pia = signIn("pia", "us", "general", 1_200);
+        Page rex = signIn("rex", "eu", "general", 375);
+        chat.operator.blocking().rooms().forUser("pia").change(room, RoomChange.create());
+        long parent = chat.operator
+                .blocking()
+                .publish(room, saying("pia", "Which day suits for the release?"))
+                .serial();
+        chat.operator
+                .publish(
+                        room,
+                        IntStream.range(0, 200)
+                                .mapToObj(i -> saying("ci", "Build " + i + " passed."))
+                                .toList(),
+                        PublishOptions.defaults())
+                .join();
+        chat.operator.blocking().rooms().change(room, RoomChange.add("rex"));
+        chat.operator
+                .blocking()
+                .publish(room, saying("pia", "The notes are ready.").withThread(parent));
+        pia.evaluate("location.hash = 'release?thread=" + parent + "'");
+        pia.await("shows('notes')")
+                .awaitFocus("#text")
+                .type("@rex does Tuesday work for you?\n")
+                .await("shows('Tuesday')");
 
-chat.cluster.kill(PlaceName.region("us"));
-try {
-rex.await(text("[href$=release] .badge", "@1")).tabTo("[href$=release]").press("Enter");
-rex.await(text("#mention:not([hidden])", "1 unread mention")).await("shows('Build 199')").tabTo("#mention").press("Enter");
-rex.await(text("#parent", "pia: Which day suits for the release?")).awaitFocus("#messages .mention");
-rex.press("Escape").type("Tuesday is fine.\n").await("shows('rex Tuesday is fine.')");
-eventually(SETTLING, () -> assertEquals(transcript(rex), transcript(pia)));
-} finally { chat.cluster.restore(PlaceName.region("us")); }
+        chat.cluster.kill(PlaceName.region("us"));
+        try {
+            rex.await(text("[href$=release] .badge", "@1"))
+                    .tabTo("[href$=release]")
+                    .press("Enter");
+            rex.await(text("#mention:not([hidden])", "1 unread mention"))
+                    .await("shows('Build 199')")
+                    .tabTo("#mention")
+                    .press("Enter");
+            rex.await(text("#parent", "pia: Which day suits for the release?")).awaitFocus("#messages .mention");
+            rex.press("Escape").type("Tuesday is fine.\n").await("shows('rex Tuesday is fine.')");
+            eventually(SETTLING, () -> assertEquals(transcript(rex), transcript(pia)));
+        } finally {
+            chat.cluster.restore(PlaceName.region("us"));
+        }
 
-rex.await(text("[href$=release] .badge", ""));
-assertEquals(375, rex.evaluate("document.documentElement.scrollWidth").asInt());
-pia.type("Thanks, @rex!\n");
-Page desk = signIn("rex", "ap", "release?thread=" + parent, 1_200).await("shows('Thanks')");
-desk.await(text("#title", "# release")).picture(Page.pictures().resolve("chat-desktop.png"), false);
-List.of(pia, rex, desk).forEach(Page::assertNoProblems); }
+        rex.await(text("[href$=release] .badge", ""));
+        assertEquals(375, rex.evaluate("document.documentElement.scrollWidth").asInt());
+        pia.type("Thanks, @rex!\n");
+        Page desk = signIn("rex", "ap", "release?thread=" + parent, 1_200).await("shows('Thanks')");
+        desk.await(text("#title", "# release")).picture(Page.pictures().resolve("chat-desktop.png"), false);
+        List.of(pia, rex, desk).forEach(Page::assertNoProblems);
+    }
 
-private static OutgoingMessage saying(String user, String text) { return OutgoingMessage.of("{\"text\": \"" + text + "\"}").withUser(user); }
+    private static OutgoingMessage saying(String user, String text) {
+        return OutgoingMessage.of("{\"text\": \"" + text + "\"}").withUser(user);
+    }
 
-private static Page signIn(String user, String region, String room, int width) throws IOException {
+    private static Page signIn(String user, String region, String room, int width) throws IOException {
         Page page = Page.open(
                 browser, chat.url + "/?region=" + region + "#" + room, width, 700, width < 500 ? "dark" : "light");
         awaitRegion(page.awaitFocus("#name").type(user + "\n"), region);

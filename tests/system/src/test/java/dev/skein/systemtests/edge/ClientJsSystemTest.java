@@ -1,6 +1,5 @@
 package dev.skein.systemtests.edge;
 
-import dev.skein.client.admin.Presence;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +12,7 @@ import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Preset;
 import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.groups.GroupSpec;
@@ -100,7 +100,9 @@ class ClientJsSystemTest {
                 .join();
         grpc.admin()
                 .createNamespace(NamespaceSpec.builder("teams")
-                        .shards(2).changes(true).presence(Presence.on())
+                        .shards(2)
+                        .changes(true)
+                        .presence(Presence.on())
                         .rooms(RoomOptions.none().withParticipants(true))
                         .build())
                 .join();

@@ -122,16 +122,20 @@ final class LateChanges {
     }
 
     /** Whether a room's settings come from the last file. */
- boolean keepsLaterSettings(String channel) { return isIncomplete(channel) && !revived.contains(channel); }
+    boolean keepsLaterSettings(String channel) {
+        return isIncomplete(channel) && !revived.contains(channel);
+    }
 
- private boolean isIncomplete(String channel) {
+    private boolean isIncomplete(String channel) {
         return incomplete.containsKey(channel);
     }
 
     /** A room with the settings that it was given before the restored time, if all of those are known. */
     RoomRecord withSettings(String channel, RoomRecord room) {
-        if (revived.contains(channel)) { return room.toBuilder().clearOpen().build(); }
-RoomChange set = settings.get(channel);
+        if (revived.contains(channel)) {
+            return room.toBuilder().clearOpen().build();
+        }
+        RoomChange set = settings.get(channel);
         if (set == null || isIncomplete(channel)) {
             return room;
         }
@@ -184,9 +188,14 @@ RoomChange set = settings.get(channel);
                     Copied found = copied.getOrDefault(room.getChannel(), new Copied());
                     long assigned = Math.min(room.getLastSerial(), found.firstLater - 1)
                             - before.get(0).getLastSerial();
-                    if (room.getRoom().getDeletedSerial() > before.get(0).getRoom().getDeletedSerial() && !deletedRooms.containsKey(room.getChannel())) {
- revived.add(room.getChannel()); incomplete.put(room.getChannel(), 0L); losses.roomsRevived.add(room.getChannel(), 1);
- } else if (assigned > found.untilThen) { incomplete.put(room.getChannel(), before.get(0).getLastSerial());
+                    if (room.getRoom().getDeletedSerial()
+                                    > before.get(0).getRoom().getDeletedSerial()
+                            && !deletedRooms.containsKey(room.getChannel())) {
+                        revived.add(room.getChannel());
+                        incomplete.put(room.getChannel(), 0L);
+                        losses.roomsRevived.add(room.getChannel(), 1);
+                    } else if (assigned > found.untilThen) {
+                        incomplete.put(room.getChannel(), before.get(0).getLastSerial());
                         losses.roomsNotUndone.add(room.getChannel(), 1);
                     }
                 }

@@ -68,7 +68,7 @@ final class RestoreLosses {
                                 + " restored time, so messages may show an earlier text; undo removals to get them"),
                         erased.note("messages of erased users stay removed"),
                         roomsRevived.note("deleted rooms come back closed and without participants; add those again"),
-roomsNotUndone.note(
+                        roomsNotUndone.note(
                                 "rooms keep their later removals, bans, roles and settings, because messages that may"
                                         + " have changed those before the restored time are gone"),
                         deletedAtUnknownTime.note("messages come back that were deleted between the two increments"

@@ -1,15 +1,15 @@
 package dev.skein.cli.rooms;
 
-import dev.skein.client.Room;
-import dev.skein.cli.options.Confirmation;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.options.CommandGroup;
+import dev.skein.cli.options.Confirmation;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ListedRoom;
 import dev.skein.client.Participant;
 import dev.skein.client.ParticipantPage;
 import dev.skein.client.ParticipantQuery;
 import dev.skein.client.Reason;
+import dev.skein.client.Room;
 import dev.skein.client.RoomChange;
 import dev.skein.client.RoomPage;
 import dev.skein.client.RoomQuery;
@@ -63,8 +63,10 @@ public final class RoomsCommand extends CommandGroup {
 
     @Command(name = "delete", description = "Deletes a room with its messages and participants, and frees its name.")
     void delete(@Mixin ClusterOptions cluster, @Mixin RoomTarget room, @Mixin Confirmation confirmation) {
-Room found = room.describe(cluster);
-confirmation.require(List.of(found.channel() + ": participants: " + found.participants()), "Delete this room and all its messages?");
+        Room found = room.describe(cluster);
+        confirmation.require(
+                List.of(found.channel() + ": participants: " + found.participants()),
+                "Delete this room and all its messages?");
         room.change(cluster, List.of(RoomChange.delete()));
     }
 

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Imports rooms with their participants, messages and original times.",
-            "Run it again to resume: it adds only what is missing. It lists what it skips.", "It exits with 1 if it has skipped a whole room."
+            "Run it again to resume: it adds only what is missing. It lists what it skips.",
+            "It exits with 1 if it has skipped a whole room."
         })
 public final class ImportCommand implements Callable<Integer> {
 

@@ -18,7 +18,7 @@ final class ImportReport {
     private long messages;
     private long present;
     private long skipped;
-private boolean hasSkippedRoom;
+    private boolean hasSkippedRoom;
 
     ImportReport(Output output) {
         this.output = output;
@@ -49,11 +49,16 @@ private boolean hasSkippedRoom;
         output.print(Json.of("skipped", what, "reason", why), Printable.escape("skipped " + what + ": " + why));
     }
 
-    synchronized void skipRoom(String channel, String why) { hasSkippedRoom = true; skip(channel, why); }
+    synchronized void skipRoom(String channel, String why) {
+        hasSkippedRoom = true;
+        skip(channel, why);
+    }
 
-synchronized boolean hasSkippedRoom() { return hasSkippedRoom; }
+    synchronized boolean hasSkippedRoom() {
+        return hasSkippedRoom;
+    }
 
-synchronized void finish(boolean dryRun) {
+    synchronized void finish(boolean dryRun) {
         output.print(
                 Json.of(
                         "dryRun",

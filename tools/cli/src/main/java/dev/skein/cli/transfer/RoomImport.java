@@ -47,9 +47,9 @@ final class RoomImport {
     private final Instant created;
 
     /** Room changes are compacted. A late run must not undo a removal or an unpinning that it can no longer see. */
-private final boolean isCompacted;
+    private final boolean isCompacted;
 
-/** A room without a line of its own is private. */
+    /** A room without a line of its own is private. */
     RoomImport(SkeinClient client, String namespace, List<Line> lines, ImportReport report, boolean dryRun) {
         this.client = client;
         this.report = report;
@@ -71,7 +71,7 @@ private final boolean isCompacted;
                 : messages.getFirst().time();
         this.stored = new ImportedSoFar(client.blocking(), channel);
         this.isCompacted = !stored.isEmpty() && stored.serialOf("room") == null;
-this.writes = new RoomWrites(client, channel, stored, report, dryRun);
+        this.writes = new RoomWrites(client, channel, stored, report, dryRun);
     }
 
     void run() {
@@ -86,7 +86,9 @@ this.writes = new RoomWrites(client, channel, stored, report, dryRun);
             return;
         }
         report.room();
-if (isCompacted) { report.skip(channel + " participants and pins", "the history no longer shows which were imported"); }
+        if (isCompacted) {
+            report.skip(channel + " participants and pins", "the history no longer shows which were imported");
+        }
         Map<String, List<Line.Participant>> joining = participants.stream()
                 .filter(each -> room.direct() == null && !isBanned(each))
                 .collect(Collectors.groupingBy(
@@ -219,7 +221,9 @@ if (isCompacted) { report.skip(channel + " participants and pins", "the history 
     private void change(String what, @Nullable String author, RoomChange change, Instant time) {
         OutgoingMessage message =
                 OutgoingMessage.ofChange(Change.ofRoom(change)).withTime(time);
-        if (!isCompacted) { writes.change(what, () -> author == null ? message : message.withUser(author)); }
+        if (!isCompacted) {
+            writes.change(what, () -> author == null ? message : message.withUser(author));
+        }
     }
 
     private RoomChange settings(RoomChange change, boolean hideHistory) {

@@ -18,6 +18,6 @@ interface Device extends Reader {
 
     void read(String room, boolean local);
 
-/** Replies with a mention, and reads that thread, the page around its parent and the pins. */
-default void converse(String room) {}
+    /** Replies with a mention, and reads that thread, the page around its parent and the pins. */
+    default void converse(String room) {}
 }

@@ -1,12 +1,12 @@
 package dev.skein.systemtests.faults.participants;
 
-import dev.skein.client.Mentions;
 import com.google.common.collect.Lists;
 import dev.skein.client.Change;
 import dev.skein.client.Closed;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.FoldedQuery;
 import dev.skein.client.HistoryQuery;
+import dev.skein.client.Mentions;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
@@ -107,16 +107,24 @@ final class GrpcDevice implements Device {
         record(serials, local ? Way.LOCAL_HISTORY : Way.CONFIRMED_HISTORY, room, "");
     }
 
-    @Override public void converse(String room) {
-long parent = recorder.lastMessage(room);
-String text = recorder.text();
-OutgoingMessage reply = OutgoingMessage.of(text).withThread(parent).withMentions(Mentions.of(Moderation.OWNER));
-record(client.publish(room, reply).thenApply(each -> List.of(each.serial())), Way.WRITE, room, text);
-FoldedQuery page = FoldedQuery.newest(room).withLimit(PAGE);
-for (FoldedQuery query : List.of(page.withThread(parent), page.withAround(parent), page.withPinned())) {
-record(client.foldedHistory(query).thenApply(found -> Lists.transform(found.messages(), FoldedMessage::serial)), Way.CONFIRMED_HISTORY, room, ""); } }
+    @Override
+    public void converse(String room) {
+        long parent = recorder.lastMessage(room);
+        String text = recorder.text();
+        OutgoingMessage reply = OutgoingMessage.of(text).withThread(parent).withMentions(Mentions.of(Moderation.OWNER));
+        record(client.publish(room, reply).thenApply(each -> List.of(each.serial())), Way.WRITE, room, text);
+        FoldedQuery page = FoldedQuery.newest(room).withLimit(PAGE);
+        for (FoldedQuery query : List.of(page.withThread(parent), page.withAround(parent), page.withPinned())) {
+            record(
+                    client.foldedHistory(query)
+                            .thenApply(found -> Lists.transform(found.messages(), FoldedMessage::serial)),
+                    Way.CONFIRMED_HISTORY,
+                    room,
+                    "");
+        }
+    }
 
-private void record(CompletableFuture<List<Long>> call, Way way, String room, String text) {
+    private void record(CompletableFuture<List<Long>> call, Way way, String room, String text) {
         var _ = call.whenComplete((serials, failure) -> {
             if (failure == null) {
                 serials.forEach(serial -> recorder.saw(origin, way, room, serial));

@@ -95,7 +95,8 @@ final class Moderation implements AutoCloseable {
         }
         int node = random.nextInt(services.size());
         SkeinClient moderator = (random.nextBoolean() ? owners : services).get(node);
-        if (absent.remove(seat)) {var _ = send(moderator, seat.room, RoomChange.pin(recorder.lastMessage(seat.room)), "");
+        if (absent.remove(seat)) {
+            var _ = send(moderator, seat.room, RoomChange.pin(recorder.lastMessage(seat.room)), "");
             var _ = admit(moderator, seat);
             return;
         }

@@ -159,7 +159,8 @@ public final class RoomTraffic implements AutoCloseable {
                         () -> device.follow(room),
                         () -> device.write(room),
                         () -> device.type(room),
-                        () -> device.react(room),() -> device.converse(room),
+                        () -> device.react(room),
+                        () -> device.converse(room),
                         () -> device.read(room, true),
                         () -> device.read(room, false)))
                 .toList();

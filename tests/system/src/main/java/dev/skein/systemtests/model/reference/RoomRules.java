@@ -160,7 +160,9 @@ public record RoomRules(ChannelModel channel, String name, Item item, boolean by
     /** A muted or blocked user may still read, hand over, leave, and take back what they wrote. */
     private boolean passesMute() {
         return item.roomChange()
-                .map(change -> OF_THE_AUTHOR.contains(change.action()) || change.action() == RoomChange.Action.HAND_OVER).orElse(item.is(Change.Kind.READ, Change.Kind.DELETE, Change.Kind.UNREACT));
+                .map(change ->
+                        OF_THE_AUTHOR.contains(change.action()) || change.action() == RoomChange.Action.HAND_OVER)
+                .orElse(item.is(Change.Kind.READ, Change.Kind.DELETE, Change.Kind.UNREACT));
     }
 
     /** In a direct conversation, each user may ban the other. */
