@@ -159,7 +159,7 @@ export function toWireChange({ expectedVersion, room, ...rest }: Change): object
   return { ...rest, expected_version: expectedVersion, ...(room && { room: toWireRoomChange(room) }) };
 }
 
-export function toWireQuery<Q extends FoldedQuery>({ at, firstUnread, ...rest }: Q): object {
+export function toWireQuery({ at, firstUnread, ...rest }: FoldedQuery): object {
   check(at === undefined || (at instanceof Date && !Number.isNaN(at.getTime())), 'at', at, 'a valid Date');
   return { ...rest, ...(at && { at: Math.max(1, at.getTime()) }), ...(firstUnread && { first_unread: true }) };
 }

@@ -23,6 +23,8 @@ export interface RoomListOptions<T = unknown, D = unknown> {
   limit?: number;
   /** Gets each new snapshot, including the first page. */
   onUpdate?: (snapshot: RoomListSnapshot<T, D>) => void;
+  /** Any room of the user may have changed, also one beyond the list. */
+  onActivity?: () => void;
   /** The gateway has refused or ended the list, or has closed the client. */
   onError?: (error: SkeinError) => void;
 }
@@ -95,6 +97,7 @@ export class RoomList<T = unknown, D = unknown> {
 
   /** While a page is on its way and not delayed, the list keeps its snapshot rather than shrink and grow again. */
   #show(known: KnownRooms, delayed: boolean): void {
+    notify(this.options.onActivity, undefined);
     const shown = this.#snapshot;
     const rooms = known.rooms.slice(0, this.#size) as ListedRoom<T, D>[];
     const hasMore = known.hasMore || known.rooms.length > rooms.length;

@@ -28,6 +28,8 @@ export interface RoomDetails<D = unknown> {
   direct: boolean;
   /** In a direct conversation: the other user, unless they were erased. */
   directWith?: string;
+  /** For a backend that names no user: both users of a direct conversation, unless one was erased. */
+  directUsers?: string[];
   /** In a direct conversation: the other user has blocked this one. */
   blocked: boolean;
   /** In a direct conversation: this user has blocked the other. */
@@ -126,7 +128,7 @@ export interface WireRoom extends WirePosition {
   room: Partial<Pick<RoomDetails, 'open' | 'direct' | 'description' | 'participants' | 'version' | 'pins'>>
     & Partial<Pick<RoomDetails, 'blocked' | 'blocking'>>
     & { channel: string; hide_history?: boolean; direct_with?: string; own?: WireParticipant }
-    & { slow_mode_ms?: number; moderators_only?: boolean };
+    & { slow_mode_ms?: number; moderators_only?: boolean; direct_users?: string[] };
 }
 
 export type WireTotals = Partial<Omit<Totals, 'moreUnread'> & { more_unread: boolean }>;
@@ -163,6 +165,7 @@ export function toRoomDetails<D>(wire: WireRoom): RoomDetails<D> {
   return {
     channel, open, hideHistory, direct, directWith, participants, blocked, blocking, slowModeMs, moderatorsOnly,
     version, pins,
+    ...(wire.room.direct_users && { directUsers: wire.room.direct_users }),
     description: description as D,
     own: own && toParticipant(own),
     position: toPosition(wire),

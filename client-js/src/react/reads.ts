@@ -68,7 +68,7 @@ export function usePins<T = unknown>(client: Skein | undefined, channel?: string
 export function useTotals(client: Skein | undefined, namespace: string): Read<Totals> {
   return useRead(client, namespace, (skein) => ({
     read: () => skein.rooms.totals(namespace),
-    follow: (changed) => skein.watchRooms(namespace, { limit: 1, onUpdate: changed }),
+    follow: (changed) => skein.watchRooms(namespace, { limit: 1, onActivity: changed }),
   }));
 }
 
@@ -89,7 +89,9 @@ function followRoom(skein: Skein, channel: string, changed: () => void, matters:
     onSummary: ({ outdated = false, removed, room_events: events }) => (outdated || (removed ?? events)) && changed(),
     onError: changed,
   };
-  return skein.subscribe(channel, options);
+  const subscription = skein.subscribe(channel, options);
+  subscription.started.then(changed, changed);
+  return subscription;
 }
 
 /** The source must depend on nothing but the client and the key. */
@@ -104,9 +106,10 @@ function useRead<V>(
     }
     const source = sourceOf(client, key);
     const state = { outdated: false, reading: false };
+    const isDue = () => state.outdated && !state.reading && !signal.aborted;
     const changed = async () => {
       state.outdated = true;
-      while (state.outdated && !state.reading && !signal.aborted) {
+      while (isDue()) {
         Object.assign(state, { outdated: false, reading: true });
         await source.read().then((value) => report({ value, loading: false, error: undefined }), failed);
         await sleep(PAUSE_MS);

@@ -34,7 +34,7 @@ const sidebar = new Sidebar(skein, () => {
 function select() {
   const address = currentAddress();
   view?.close();
-  view = new RoomView(skein, address, user);
+  view = new RoomView(skein, address, user, () => sidebar.find(address.channel));
   sidebar.select(address.channel);
 }
 

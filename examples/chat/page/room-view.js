@@ -8,7 +8,7 @@ import { draftOf } from './drafts.js';
 import { hideBanner, showError } from './errors.js';
 import { drawHint, drawMessages, drawUnsent, itemOf } from './messages.js';
 import { textOf } from './row.js';
-import { follow, isFollowing, isNearEnd, isNearTop, scrollTo } from './scrolling.js';
+import { follow, isFollowing, isNearEnd, isNearTop, scrollTo, stopFollowing } from './scrolling.js';
 import { focus } from './selection.js';
 import { titleOf } from './sidebar.js';
 import { Typing } from './typing.js';
@@ -46,8 +46,10 @@ export class RoomView {
   // Each marker is a write, so a busy room gets at most one a second from each reader.
   markRead = coalesced(1_000, () => this.#markSeen());
 
-  constructor(skein, address, user) {
-    Object.assign(this, { skein, address, user, typing: new Typing(skein, address.channel, user, this.redraw) });
+  /** `listed` returns the room's entry in the sidebar. */
+  constructor(skein, address, user, listed) {
+    Object.assign(this, { skein, address, user, listed });
+    this.typing = new Typing(skein, address.channel, user, this.redraw);
     byId('notice').hidden = true;
     this.#start();
   }
@@ -55,8 +57,12 @@ export class RoomView {
   /** Loads the next page in the direction of the scrolling. */
   scrolled() {
     if (!this.#room) return;
-    if (isNearEnd() && this.#room.hasNewer) this.#load(() => this.#room.loadNewer());
-    else if (isNearTop() && !isNearEnd()) this.loadOlder();
+    if (isNearEnd() && this.#room.hasNewer) {
+      stopFollowing();
+      this.#load(() => this.#room.loadNewer());
+    } else if (isNearTop() && !isNearEnd()) {
+      this.loadOlder();
+    }
     drawHint(this.#room);
     this.markRead();
   }
@@ -91,7 +97,11 @@ export class RoomView {
   /** On a phone, the details cover the messages. */
   #markSeen() {
     const isSeen = !document.hidden && byId('scroller').checkVisibility() && isFollowing() && !this.#keepsUnread;
-    if (isSeen && this.skein.status.state === 'connected') this.#room?.markRead().catch(() => {});
+    if (!isSeen || !this.#room || this.skein.status.state !== 'connected') return;
+    // A mention in another thread stays unread until it is followed.
+    const mention = this.listed()?.firstMention;
+    const limit = mention && mention.thread !== this.address.thread ? mention.around - 1 : Infinity;
+    this.#room.markRead(Math.min(limit, this.#room.messages.at(-1)?.serial ?? 0)).catch(() => {});
   }
 
   /** Without a connection, opening times out. */

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param pins the serials of the pinned messages, ascending. Only {@link Rooms#describe} has them
  * @param blocked the other user of a direct conversation has blocked this one
  * @param blocking this user has blocked the other
+ * @param directUsers for a service that names no user: both users of a direct conversation, unless one was erased
  */
 public record Room(
         String channel,
@@ -37,9 +38,11 @@ public record Room(
         long version,
         List<Long> pins,
         boolean blocked,
-        boolean blocking) {
+        boolean blocking,
+        List<String> directUsers) {
 
     public Room {
         pins = List.copyOf(pins);
+        directUsers = List.copyOf(directUsers);
     }
 }

@@ -3,6 +3,7 @@ package dev.skein.replication.control;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -82,6 +83,9 @@ public final class FeatureGate {
             require(state, FeatureLevel.SAFE_DEFAULTS, "closing a dead-letter channel");
         } else if (command.getAlterNamespace().getPresetValue() != 0) {
             require(state, FeatureLevel.SAFE_DEFAULTS, "adopting a preset");
+        } else if (command.getCreateKey().getKey().getCapabilitiesList().stream()
+                .anyMatch(each -> each.getPermissionsList().contains(Permission.PERMISSION_IMPORT))) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "the permission import");
         }
     }
 

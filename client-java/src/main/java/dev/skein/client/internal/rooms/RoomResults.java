@@ -37,7 +37,8 @@ final class RoomResults {
                 room.getVersion(),
                 room.getPinsList(),
                 room.getBlocked(),
-                room.getBlocking());
+                room.getBlocking(),
+                room.getDirectUsersList());
     }
 
     static Participant participant(dev.skein.proto.client.v1.Participant participant) {

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.read;
 
 import static dev.skein.replication.shard.room.RoomRows.takesPart;
 
+import com.google.common.collect.Lists;
 import dev.skein.proto.client.v1.ListedRoom;
 import dev.skein.proto.client.v1.Participant;
 import dev.skein.proto.client.v1.Position;
@@ -150,6 +151,11 @@ record RoomViews(StoreReader view, StoredEntries entries, Progress progress, Str
                     .filter(each -> RoomChanges.isDirect(channel, user, each.getUser()))
                     .forEach(other -> described.setDirectWith(other.getUser()).setBlocking(other.getBanned()));
             described.setBlocked(own.getBanned());
+        } else if (room.getDirect()) {
+            List<String> known = Lists.transform(rooms().participants(channel, "", 2), ParticipantRecord::getUser);
+            if (!known.isEmpty() && RoomChanges.isDirect(channel, known.getFirst(), known.getLast())) {
+                described.addDirectUsers(known.getFirst()).addDirectUsers(known.getLast());
+            }
         }
         return takesPart(own) ? described.setOwn(participant(user, own, read)) : described;
     }

@@ -91,6 +91,7 @@ public final class ApiRooms {
                 .setDescription(room.getDescriptionBytes())
                 .setParticipants(room.getParticipants())
                 .setDirectWith(room.getDirectWith())
+                .addAllDirectUsers(room.getDirectUsersList())
                 .setSlowModeMs(room.getSlowModeMs())
                 .setModeratorsOnly(room.getModeratorsOnly())
                 .setVersion(room.getVersion())

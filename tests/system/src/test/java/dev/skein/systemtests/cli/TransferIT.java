@@ -22,6 +22,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.Totals;
 import dev.skein.server.embedded.EmbeddedCluster;
 import dev.skein.server.testing.TestNodes;
+import dev.skein.wire.RoomChanges;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -132,6 +133,26 @@ class TransferIT {
     }
 
     @Test
+    void anExportKeepsOddJsonAndConversationsThatBothHaveLeft() throws IOException {
+        String source = namespace();
+        String target = namespace();
+        importText(source, LINES);
+        BlockingRooms rooms = client.blocking().rooms();
+        String direct = RoomChanges.directName("ann", "bob");
+        rooms.change(source + ":plans", RoomChange.update().withDescription("{\"a\":1,\"a\":2}"));
+        List<String> odd = List.of("\"\\ud83d \uD83D\uDE00\"", "[".repeat(500) + "]".repeat(500));
+        odd.forEach(text -> client.blocking().publish(source + ":plans", OutgoingMessage.of(text)));
+        rooms.forUser("bob").block(source, "ann");
+        List.of("ann", "bob").forEach(user -> rooms.forUser(user).change(source + ":" + direct, RoomChange.leave()));
+
+        importText(target, export(source));
+
+        assertEquals(odd, texts(FoldedQuery.newest(target + ":plans").withLimit(2)));
+        assertEquals(List.of("4"), texts(FoldedQuery.newest(target + ":" + direct)));
+        assertTrue(rooms.forUser("bob").describe(target + ":" + direct).blocking());
+    }
+
+    @Test
     void aSecondRunAddsOnlyWhatIsMissing() throws IOException {
         String namespace = namespace();
         importText(namespace, LINES.lines().limit(6).collect(Collectors.joining("\n")));
@@ -172,8 +193,8 @@ class TransferIT {
                 "dev/2024-01-01.json",
                         "[{'user':'U2','ts':'1704067100.000100','subtype':'channel_join'},"
                                 + "{'user':'U1','ts':'1704067200.000100','text':'<@U2> a &lt; b','reactions':[{'name':'eyes','users':['U2']}]}]",
-                "dev/2024-01-02.json",
-                        "[{'user':'U2','ts':'1704153600.5','thread_ts':'1704067200.000100','text':'yes'}]");
+                "dev\\2024-01-02.json",
+                        "[{'ts':'1704153600.5','thread_ts':'1704067200.000100','attachments':[{'fallback':'yes'}]}]");
         Path file = directory.resolve("slack.zip");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
             for (var each : files.entrySet()) {
@@ -190,7 +211,9 @@ class TransferIT {
         assertEquals("{\"text\":\"@bob a < b\"}", only.text());
         assertEquals(Mentions.of("bob"), only.message().mentions());
         assertEquals(List.of(new FoldedMessage.Reaction(":eyes:", 1, false)), only.reactions());
-        assertEquals(1, only.replies().orElseThrow().count());
+        assertEquals(
+                List.of("{\"text\":\"yes\"}"),
+                texts(FoldedQuery.newest(namespace + ":dev").withThread(only.serial())));
     }
 
     @Test

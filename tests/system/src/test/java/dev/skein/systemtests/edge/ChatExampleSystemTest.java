@@ -337,6 +337,7 @@ class ChatExampleSystemTest {
                 .awaitFocus("#text")
                 .type("@rex does Tuesday work for you?\n")
                 .await("shows('Tuesday')");
+        chat.operator.blocking().publish(room, saying("ci", "Build 200 passed."));
 
         chat.cluster.kill(PlaceName.region("us"));
         try {
@@ -344,7 +345,7 @@ class ChatExampleSystemTest {
                     .tabTo("[href$=release]")
                     .press("Enter");
             rex.await(text("#mention:not([hidden])", "1 unread mention"))
-                    .await("shows('Build 199')")
+                    .await("shows('Build 200')")
                     .tabTo("#mention")
                     .press("Enter");
             rex.await(text("#parent", "pia: Which day suits for the release?")).awaitFocus("#messages .mention");

@@ -5,10 +5,13 @@ import dev.skein.cli.output.Json;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.DirectoryPage;
 import dev.skein.client.DirectoryQuery;
+import dev.skein.client.Reason;
 import dev.skein.client.Room;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.core.text.Printable;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,7 +85,16 @@ public final class ExportCommand implements Callable<Integer> {
         for (var query = Optional.of(DirectoryQuery.of(source).withAll().withLimit(Limits.ROOM_PAGE_MAX));
                 query.isPresent(); ) {
             DirectoryPage page = client.rooms().directory(query.get());
-            page.rooms().forEach(room -> export(client, client.rooms().describe(room.channel()), out));
+            for (Room room : page.rooms()) {
+                try {
+                    export(client, client.rooms().describe(room.channel()), out);
+                } catch (SkeinException refused) {
+                    if (refused.reason() != Reason.ROOM_CONFLICT) {
+                        throw refused;
+                    }
+                    cluster.output().note(Printable.escape(room.channel()) + " was deleted during the export");
+                }
+            }
             query = page.next();
         }
     }
@@ -94,7 +106,7 @@ public final class ExportCommand implements Callable<Integer> {
 
     private void write(Line line, BufferedWriter out) {
         try {
-            out.append(Line.JSON.writeValueAsString(line)).append('\n');
+            out.append(Line.text(line)).append('\n');
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

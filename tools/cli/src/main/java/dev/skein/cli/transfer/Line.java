@@ -8,6 +8,7 @@ import dev.skein.wire.RoomChanges;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -35,6 +36,8 @@ sealed interface Line {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
+
+    Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     /** The name without a namespace. */
     String room();
@@ -114,6 +117,13 @@ sealed interface Line {
             require("user", user);
             require("reaction", reaction);
         }
+    }
+
+    /** As JSON. Half a surrogate pair, which a cut emoji leaves, is escaped, because UTF-8 cannot hold it. */
+    static String text(@Nullable Object value) {
+        return LONE_SURROGATE
+                .matcher(JSON.writeValueAsString(value))
+                .replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
     }
 
     static <T> List<T> orEmpty(@Nullable List<T> list) {

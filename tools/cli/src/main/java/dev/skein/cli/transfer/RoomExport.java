@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Writes the present state of one room as lines. Used once.
@@ -47,7 +49,7 @@ record RoomExport(BlockingClient client, Room room, Predicate<String> wanted, Co
     void run(boolean evenIfEmpty) {
         List<Line> participants = new ArrayList<>();
         NavigableSet<Long> serials = new TreeSet<>();
-        Set<String> users = new TreeSet<>();
+
         boolean any = false;
         for (long thread : threads()) {
             var query = Optional.of(FoldedQuery.newest(room.channel())
@@ -67,9 +69,7 @@ record RoomExport(BlockingClient client, Room room, Predicate<String> wanted, Co
             var query = Optional.of(new ParticipantQuery(room.channel(), "", HistoryQuery.LIMIT_MAX, 0, banned));
             while (query.isPresent()) {
                 ParticipantPage page = client.rooms().participants(query.get());
-                page.participants().stream()
-                        .filter(each -> room.direct() || wanted.test(each.user()))
-                        .forEach(each -> users.add(each.user()));
+
                 page.participants().stream()
                         .filter(each -> wanted.test(each.user()))
                         .forEach(each -> participants.add(line(each, banned, serials)));
@@ -80,12 +80,12 @@ record RoomExport(BlockingClient client, Room room, Predicate<String> wanted, Co
             participants.forEach(lines);
             lines.accept(new Line.Room(
                     name(),
-                    pair(users),
+                    room.directUsers().isEmpty() ? null : room.directUsers(),
                     room.open(),
                     room.hideHistory(),
                     room.slowMode().toMillis(),
                     room.moderatorsOnly(),
-                    room.description().map(Line.JSON::readTree).orElse(null)));
+                    room.description().map(RoomExport::description).orElse(null)));
         }
     }
 
@@ -101,18 +101,9 @@ record RoomExport(BlockingClient client, Room room, Predicate<String> wanted, Co
         return threads;
     }
 
-    /** A user who has left a conversation is no participant, but the one who stays knows their name. */
-    private @Nullable List<String> pair(Set<String> users) {
-        if (!room.direct() || users.isEmpty()) {
-            return null;
-        }
-        String one = users.iterator().next();
-        return client.rooms()
-                .forUser(one)
-                .describe(room.channel())
-                .directWith()
-                .map(other -> List.of(one, other))
-                .orElse(null);
+    /** One that no line can hold as JSON, such as an object that repeats a field, becomes a string. */
+    private static JsonNode description(String text) {
+        return Objects.requireNonNullElse(json(Payload.of(text)), StringNode.valueOf(text));
     }
 
     private boolean write(FoldedMessage folded) {
@@ -170,12 +161,14 @@ record RoomExport(BlockingClient client, Room room, Predicate<String> wanted, Co
         return room.direct() ? name.replace(RoomChanges.DIRECT_PREFIX, "conversation.") : name;
     }
 
-    /** Null unless the bytes are one JSON value in UTF-8. */
+    /** Null unless the bytes are one JSON value in UTF-8, which still fits when it is nested in a line. */
     private static @Nullable JsonNode json(Payload payload) {
         try {
-            return Utf8.isWellFormed(payload.toByteArray()) && payload.size() > 0
-                    ? Line.JSON.readValue(payload.utf8(), JsonNode.class)
-                    : null;
+            if (!Utf8.isWellFormed(payload.toByteArray()) || payload.size() == 0) {
+                return null;
+            }
+            JsonNode value = Line.JSON.readValue(payload.utf8(), JsonNode.class);
+            return Line.JSON.readTree(Line.text(List.of(value))).get(0);
         } catch (JacksonException other) {
             return null;
         }

@@ -79,6 +79,8 @@ final class RoomImport {
         if (stored.isInUse) {
             if (!missing.isEmpty() || stored.isEmpty()) {
                 report.skipRoom(channel, "it is in use, so it cannot take " + missing.size() + " older messages");
+            } else {
+                report.skip(channel + " participants, pins and reactions", "the room is in use; they stay as they are");
             }
             return;
         }
@@ -89,11 +91,18 @@ final class RoomImport {
         if (isCompacted) {
             report.skip(channel + " participants and pins", "the history no longer shows which were imported");
         }
+        // First, so that they hold even if the import is never finished.
+        participants.stream()
+                .filter(RoomImport::isBanned)
+                .forEach(each -> change("ban of " + each.user(), null, RoomChange.ban(each.user()), created));
         Map<String, List<Line.Participant>> joining = participants.stream()
                 .filter(each -> room.direct() == null && !isBanned(each))
                 .collect(Collectors.groupingBy(
                         each -> Objects.requireNonNullElse(each.after(), ""), HashMap::new, Collectors.toList()));
-        add(joining.remove(""), created);
+        add(joining.remove(""), created); // An earlier run may have ended just before it added them.
+        messages.stream()
+                .filter(each -> joining.containsKey(each.id()) && serialOf(each.id()) != null)
+                .forEach(each -> add(joining.remove(each.id()), each.time()));
         int from = 0;
         for (int i = 0; i < missing.size(); i++) {
             if (joining.containsKey(missing.get(i).id())) {
@@ -203,17 +212,11 @@ final class RoomImport {
                                 .withTime(created));
             }
         }
-        participants.stream()
-                .filter(RoomImport::isBanned)
-                .forEach(each -> change("ban of " + each.user(), null, RoomChange.ban(each.user()), created));
+
         if (room.direct() == null && hidesAnything() != room.hideHistory()) {
             change("settings", null, RoomChange.update().withHideHistory(false), created);
         } else if (room.direct() != null && room.description() != null) {
-            change(
-                    "settings",
-                    null,
-                    RoomChange.update().withDescription(room.description().toString()),
-                    created);
+            change("settings", null, RoomChange.update().withDescription(Line.text(room.description())), created);
         }
         writes.settle(0);
     }
@@ -232,7 +235,7 @@ final class RoomImport {
                 .withHideHistory(hideHistory)
                 .withSlowMode(Duration.ofMillis(room.slowModeMs()))
                 .withModeratorsOnly(room.moderatorsOnly())
-                .withDescription(description == null || description.isNull() ? "" : description.toString());
+                .withDescription(description == null || description.isNull() ? "" : Line.text(description));
     }
 
     /** The setting counts at the moment of joining. */
@@ -254,7 +257,7 @@ final class RoomImport {
     private static OutgoingMessage content(Line.Message line) {
         String base64 = line.base64();
         OutgoingMessage message = base64 == null
-                ? OutgoingMessage.of(String.valueOf(line.data()))
+                ? OutgoingMessage.of(Line.text(line.data()))
                 : OutgoingMessage.of(Base64.getDecoder().decode(base64));
         for (Map.Entry<String, String> tag : Objects.requireNonNullElse(line.tags(), Map.<String, String>of())
                 .entrySet()) {

@@ -12,13 +12,16 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import tools.jackson.core.JacksonException;
@@ -42,6 +45,10 @@ final class SlackExport {
     private static final Set<String> EVERYBODY = Set.of("!channel", "!here", "!everyone");
 
     private final ZipFile zip;
+
+    /** By name, with slashes: some tools of Windows write backslashes. */
+    private final NavigableMap<String, ZipEntry> entries = new TreeMap<>();
+
     private final Consumer<Line> lines;
     private final ImportReport report;
     private final Map<String, String> users = new HashMap<>();
@@ -51,6 +58,7 @@ final class SlackExport {
 
     private SlackExport(ZipFile zip, Consumer<Line> lines, ImportReport report) {
         this.zip = zip;
+        zip.stream().forEach(entry -> entries.put(entry.getName().replace('\\', '/'), entry));
         this.lines = lines;
         this.report = report;
     }
@@ -58,15 +66,15 @@ final class SlackExport {
     /** @throws IllegalArgumentException if the file is no such export */
     static void read(Path file, Consumer<Line> lines, ImportReport report) throws IOException {
         try (ZipFile zip = new ZipFile(file.toFile())) {
+            SlackExport export = new SlackExport(zip, lines, report);
             // An export that was unpacked and packed again lies in a folder.
-            String root = zip.stream()
-                    .map(ZipEntry::getName)
+            String root = export.entries.keySet().stream()
                     .filter(name -> name.equals(CHANNELS) || name.endsWith("/" + CHANNELS))
                     .min(Comparator.comparingInt(String::length))
                     .map(name -> name.substring(0, name.length() - CHANNELS.length()))
                     .orElseThrow(() -> new IllegalArgumentException(
                             Checks.text("FILE", file, "a Slack export, which has " + CHANNELS)));
-            new SlackExport(zip, lines, report).read(root);
+            export.read(root);
         }
     }
 
@@ -77,7 +85,7 @@ final class SlackExport {
         for (String list : LISTS) {
             forEach(root + list, conversation -> conversation(root, list, conversation));
         }
-        for (String name : zip.stream().map(ZipEntry::getName).sorted().toList()) {
+        for (String name : entries.keySet()) {
             int slash = name.lastIndexOf('/');
             if (name.matches("(?s).*/\\d{4}-\\d\\d-\\d\\d\\.json")) {
                 String room = rooms.get(name.substring(0, slash));
@@ -114,6 +122,9 @@ final class SlackExport {
         boolean isArchived = conversation.path("is_archived").asBoolean(false);
         lines.accept(new Line.Room(room, null, list.equals(CHANNELS), false, 0, isArchived, description));
         String creator = user(text(conversation, "creator"));
+        if (!members.contains(creator)) {
+            report.skip(room + " owner", "its creator is no member; appoint an owner");
+        }
         members.forEach(
                 user -> lines.accept(new Line.Participant(room, user, user.equals(creator) ? "owner" : null, null)));
     }
@@ -124,7 +135,16 @@ final class SlackExport {
             report.skip(room + " " + id, "a notice of Slack: " + text(message, "subtype"));
             return;
         }
-        String markup = text(message, "text");
+        // Integrations put their content into attachments.
+        String markup = text(message, "text").isEmpty()
+                ? message.path("attachments")
+                        .valueStream()
+                        .map(each -> text(each, each.has("text") ? "text" : "fallback"))
+                        .collect(Collectors.joining("\n"))
+                : text(message, "text");
+        if (markup.isBlank() && message.path("files").isEmpty()) {
+            report.skip(room + " content of " + id, "it has no text");
+        }
         ObjectNode data = Line.JSON.createObjectNode().put("text", plain(markup));
         // Their addresses have a token for the whole workspace in them.
         message.path("files").forEach(file -> data.withArrayProperty("files").add(text(file, "name")));
@@ -184,7 +204,7 @@ final class SlackExport {
 
     /** A file that the export lacks is empty. */
     private void forEach(String name, Consumer<JsonNode> each) throws IOException {
-        ZipEntry entry = zip.getEntry(name);
+        ZipEntry entry = entries.get(name);
         if (entry != null) {
             try (InputStream json = zip.getInputStream(entry)) {
                 JsonNode list = Line.JSON.readTree(json);

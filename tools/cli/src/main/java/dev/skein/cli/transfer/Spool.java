@@ -38,7 +38,7 @@ final class Spool implements AutoCloseable {
                 writer = Files.newBufferedWriter(file);
                 writers.put(file, writer);
             }
-            writer.append(Line.JSON.writeValueAsString(line)).append('\n');
+            writer.append(Line.text(line)).append('\n');
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
