@@ -16,6 +16,7 @@ final class BodyShape {
     private static final int KEY = bytesTag(MessageBody.KEY_FIELD_NUMBER);
     private static final int CHANGE = bytesTag(MessageBody.CHANGE_FIELD_NUMBER);
     private static final int USER = bytesTag(MessageBody.USER_FIELD_NUMBER);
+private static final int MENTIONS = bytesTag(MessageBody.MENTIONS_FIELD_NUMBER);
     private static final int HEADER_KEY = bytesTag(Header.KEY_FIELD_NUMBER);
 
     private BodyShape() {}
@@ -25,7 +26,7 @@ final class BodyShape {
         WireReader in = new WireReader(bytes, 0, bytes.length);
         try {
             for (int tag = in.tag(); tag != 0; tag = in.tag()) {
-                if (tag == MESSAGE_ID || tag == KEY || tag == USER) {
+                if (tag == MESSAGE_ID || tag == KEY || tag == USER || tag == MENTIONS) {
                     skipText(in, bytes);
                 } else if (tag == CHANGE) {
                     int length = in.length();

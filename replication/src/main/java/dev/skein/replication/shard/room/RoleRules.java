@@ -80,7 +80,7 @@ record RoleRules(
     }
 
     private @Nullable Error denial(RoomChange change) {
-        RoomAction action = change.getAction();
+        RoomAction action = RoomChanges.action(change, isCurrent);
         if (author.isEmpty()) {
             return RoomRefusals.notParticipant(channel);
         }
@@ -107,7 +107,7 @@ record RoleRules(
     }
 
     private @Nullable Error mayManage(RoomRecord room, RoomChange change) {
-        return switch (change.getAction()) {
+        return switch (RoomChanges.action(change, isCurrent)) {
             case ROOM_ACTION_UPDATE -> {
                 if (room.getDirect()) {
                     yield null;

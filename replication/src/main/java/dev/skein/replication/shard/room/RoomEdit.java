@@ -47,7 +47,7 @@ final class RoomEdit {
      * @throws ReplicationException if the room's state does not allow the change
      */
     void plan(LongPredicate isReadable) {
-        RoomAction action = change.getAction();
+        RoomAction action = RoomChanges.action(change, draft.isCurrent());
         boolean blocks = draft.isCurrent() && RoomChanges.isDirect(draft.channel);
         boolean needsRoom = switch (action) {
             case ROOM_ACTION_CREATE, ROOM_ACTION_OPEN_DIRECT -> false;

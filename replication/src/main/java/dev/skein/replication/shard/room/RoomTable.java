@@ -95,7 +95,7 @@ public final class RoomTable implements RemovalListener {
             return null;
         }
         if (!isCurrent()
-                && RoomChanges.needsLevel9(
+                && RoomChanges.hasNewFields(
                         MessageFields.decode(section.message(0)).getChange().getRoom())) {
             return new Publication.Postponed(Refusals.changesPending());
         }
