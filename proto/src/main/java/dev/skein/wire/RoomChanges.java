@@ -72,16 +72,23 @@ public final class RoomChanges {
 
     /** Whether a change uses anything that feature level 9 has added. */
     public static boolean needsLevel9(RoomChange change) {
-        return isNew(change.getAction()) || hasNewFields(change); }
+        return isNew(change.getAction()) || hasNewFields(change);
+    }
 
- public static boolean hasNewFields(RoomChange change) { return hasWritingRules(change) || change.getExpectedVersion() != 0 || change.getStayOut(); }
+    public static boolean hasNewFields(RoomChange change) {
+        return hasWritingRules(change) || change.getExpectedVersion() != 0 || change.getStayOut();
+    }
 
- /** Below feature level 9, apply must treat that level's actions as a release that does not know them. */
- public static RoomAction action(RoomChange change, boolean hasLevel9) { return !hasLevel9 && isNew(change.getAction()) ? RoomAction.UNRECOGNIZED : change.getAction(); }
+    /** Below feature level 9, apply must treat that level's actions as a release that does not know them. */
+    public static RoomAction action(RoomChange change, boolean hasLevel9) {
+        return !hasLevel9 && isNew(change.getAction()) ? RoomAction.UNRECOGNIZED : change.getAction();
+    }
 
- private static boolean isNew(RoomAction action) { return action == RoomAction.UNRECOGNIZED || action.getNumber() > RoomAction.ROOM_ACTION_FORGET_VALUE; }
+    private static boolean isNew(RoomAction action) {
+        return action == RoomAction.UNRECOGNIZED || action.getNumber() > RoomAction.ROOM_ACTION_FORGET_VALUE;
+    }
 
-/** Whether a channel, with its namespace, has the name of a direct conversation. */
+    /** Whether a channel, with its namespace, has the name of a direct conversation. */
     public static boolean isDirect(String channel) {
         return channel.startsWith(DIRECT_PREFIX, channel.indexOf(':') + 1);
     }

@@ -16,7 +16,7 @@ final class BodyShape {
     private static final int KEY = bytesTag(MessageBody.KEY_FIELD_NUMBER);
     private static final int CHANGE = bytesTag(MessageBody.CHANGE_FIELD_NUMBER);
     private static final int USER = bytesTag(MessageBody.USER_FIELD_NUMBER);
-private static final int MENTIONS = bytesTag(MessageBody.MENTIONS_FIELD_NUMBER);
+    private static final int MENTIONS = bytesTag(MessageBody.MENTIONS_FIELD_NUMBER);
     private static final int HEADER_KEY = bytesTag(Header.KEY_FIELD_NUMBER);
 
     private BodyShape() {}

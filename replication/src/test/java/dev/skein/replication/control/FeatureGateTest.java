@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -40,6 +41,25 @@ final class FeatureGateTest {
                 "feature level of the cluster: 1 (expected: 2 for idle); "
                         + "held back by eu-a, which must run this release without a lower node.featureLevelMax",
                 refusal.getText());
+    }
+
+    @Test
+    void aKeyThatMayImportNeedsTheLevelAtWhichAllNodesKnowThePermission() {
+        ControlCommand.Builder create = ControlCommand.newBuilder();
+        create.getCreateKeyBuilder()
+                .getKeyBuilder()
+                .addCapabilitiesBuilder()
+                .setChannels("*")
+                .addPermissions(Permission.PERMISSION_IMPORT);
+        ControlState.Builder state = machine.state().toBuilder();
+
+        FeatureGate.require(state.setFeatureLevel(9).build(), create.build());
+
+        Error refusal = assertThrows(
+                        ReplicationException.class,
+                        () -> FeatureGate.require(state.setFeatureLevel(8).build(), create.build()))
+                .error();
+        assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, refusal.getReason());
     }
 
     @Test

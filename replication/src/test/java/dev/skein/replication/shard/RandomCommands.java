@@ -110,24 +110,39 @@ final class RandomCommands {
             body.getChangeBuilder().setModerator(random.nextBoolean());
             entry.addSections(section(channel, body));
         }
-        if (hasLevel(FeatureLevel.SAFE_DEFAULTS)) { addConversation(entry); }
-if (entry.hasCleanup()) { entry.getCleanupBuilder().addAllGone(shard.machine.housekeeping().gone(gone, entry.getTimeMs()));
+        if (hasLevel(FeatureLevel.SAFE_DEFAULTS)) {
+            addConversation(entry);
+        }
+        if (entry.hasCleanup()) {
+            entry.getCleanupBuilder().addAllGone(shard.machine.housekeeping().gone(gone, entry.getTimeMs()));
         }
     }
 
     /** A reply, a mention, an edit that changes the mentions, or an imported message. */
- private void addConversation(ShardEntry.Builder entry) { String channel = pick(channels);
- MessageBody.Builder body = ChangingShard.message(user(), "talk");
- switch (random.nextInt(10)) {
- case 0, 1 -> body.setThread(recent(channel));
- case 2 -> body.setThread(recent(channel)).addMentions(user());
- case 3 -> body.setMentionsEverybody(true);
- case 4 -> { body = ChangingShard.change(user(), "edit", recent(channel), "x").addMentions(user()); body.getChangeBuilder().setModerator(true); }
- case 5 -> { channel = "default:imported"; body.setTimeMs(entry.getTimeMs() - 500).setThread(random.nextInt(2)); }
- default -> { return; } }
- entry.addSections(section(channel, body)); }
+    private void addConversation(ShardEntry.Builder entry) {
+        String channel = pick(channels);
+        MessageBody.Builder body = ChangingShard.message(user(), "talk");
+        switch (random.nextInt(10)) {
+            case 0, 1 -> body.setThread(recent(channel));
+            case 2 -> body.setThread(recent(channel)).addMentions(user());
+            case 3 -> body.setMentionsEverybody(true);
+            case 4 -> {
+                body = ChangingShard.change(user(), "edit", recent(channel), "x")
+                        .addMentions(user());
+                body.getChangeBuilder().setModerator(true);
+            }
+            case 5 -> {
+                channel = "default:imported";
+                body.setTimeMs(entry.getTimeMs() - 500).setThread(random.nextInt(2));
+            }
+            default -> {
+                return;
+            }
+        }
+        entry.addSections(section(channel, body));
+    }
 
-private Removal.Builder removal() {
+    private Removal.Builder removal() {
         String channel = pick(channels);
         long serial = recent(channel);
         boolean purge = random.nextInt(5) == 0;

@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -155,6 +156,11 @@ final class TableTest {
     }
 
     private static List<String> rows(TestShard shard, Table table) {
-        return ComparableRows.of(shard.store, table.key());
+        // A queue's first row, and a room's bound of its mentions, are hints that a rebuild chooses anew.
+        Predicate<String> isHint = row -> (table == Table.IMPORTED && row.indexOf('=') == 2)
+                || (table == Table.MENTIONS && row.contains("00".repeat(2 * Long.BYTES) + "="));
+        return ComparableRows.of(shard.store, table.key()).stream()
+                .filter(isHint.negate())
+                .toList();
     }
 }
