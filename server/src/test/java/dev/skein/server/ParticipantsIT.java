@@ -283,7 +283,16 @@ class ParticipantsIT {
         assertOk(change(ann, "a", "'add','user':'bob'"));
     }
 
-    @Test
+    @Test void theDirectoryShowsABannedUserOnlyTheName() { createWithBob("a", ",'open':true,'description':'plans'");
+ String query = "'namespace':'" + namespace + "'";
+ assertTrue(call(bob, "directory", query).toString().contains("plans"));
+
+ assertOk(change(ann, "a", "'ban','user':'bob'"));
+
+ String page = call(bob, "directory", query).toString();
+ assertTrue(page.contains(namespace + ":a") && !page.contains("plans"), page); }
+
+@Test
     void aMutedLastOwnerCanHandOverAndLeave() {
         createWithBob("a", "");
         assertOk(change(ann, "a", "'mute','user':'bob','mute_ms':3600000"));

@@ -1,5 +1,7 @@
 package dev.skein.replication.group;
 
+import dev.skein.replication.shard.channel.Threading;
+import dev.skein.replication.shard.row.Refusals;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.FeatureLevel;
@@ -50,9 +52,7 @@ final class ShardWrites {
             return;
         }
         Optional<Error> refused =
-                state.refusal.filter(why -> !passesFullDisk(section, why)).or(this::clockInDoubt);
-        if (refused.isPresent() && proposer.isOpen()) {
-            whenDone.accept(new PublishOutcome.Refused(refused.get()));
+                state.refusal.filter(why -> !passesFullDisk(section, why)).or(this::clockInDoubt).or(() -> awaitsLevel(section)); if (refused.isPresent() && proposer.isOpen()) { whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
             if (refused.isEmpty() && !proposer.isOpen() && isCandidate()) {
                 proposer.awaitElection(state::notLeading);
@@ -61,7 +61,11 @@ final class ShardWrites {
         }
     }
 
-    /** Below the level, a follower on a full disk may refuse the entry, and with it every later deletion. */
+    /** Apply ignores these fields until the shard has its level, which may be a moment after the cluster. */
+ private Optional<Error> awaitsLevel(SectionView section) {
+ return machine.policy().getChanges() && machine.featureLevel() < FeatureLevel.SAFE_DEFAULTS && Threading.isIn(section) ? Optional.of(Refusals.changesPending()) : Optional.empty(); }
+
+/** Below the level, a follower on a full disk may refuse the entry, and with it every later deletion. */
     private boolean passesFullDisk(SectionView section, Error refusal) {
         return refusal.getReason() == Reason.REASON_DISK_FULL
                 && machine.featureLevel() >= FeatureLevel.SAFE_DEFAULTS

@@ -123,9 +123,6 @@ record SectionApplier(
 
     /** Publishes the messages from {@code from} on. */
     private Publication publish(SectionView section, ChannelKey[] keys, int ordinal, int from) {
-        if (progress.policy.getChanges() && !progress.hasLevel(FeatureLevel.SAFE_DEFAULTS) && Threading.isIn(section)) {
-            return new Publication.Postponed(Refusals.changesPending());
-        }
         Publication ofRoom = progress.hasParticipants() ? rooms.check(section) : null;
         if (ofRoom != null && !isRepeat(section, keys, from)) {
             if (ofRoom instanceof Publication.Taken) {

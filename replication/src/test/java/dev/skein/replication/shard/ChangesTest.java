@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.PublishOutcome;
 import static dev.skein.replication.shard.ChangingShard.change;
 import static dev.skein.replication.shard.ChangingShard.folded;
 import static dev.skein.replication.shard.ChangingShard.message;
@@ -344,4 +345,20 @@ final class ChangesTest {
 
         assertEquals(List.of("1@403 final +=101*"), folded(shard, "bob"));
     }
+
+@Test void belowLevel9AReplyIsStoredAsAnOrdinaryMessageAsTheReleaseDoes() {
+ ChangingShard old = new ChangingShard(1, true, FeatureLevel.CROWDS);
+ MessageBody reply = ChangingShard.message("ann", "hi").setThread(7).setMentionsEverybody(true).setTimeMs(Long.MAX_VALUE).build();
+
+ assertEquals("1", ChangingShard.describe(old.shard.publish(TestShard.bodies(reply.toByteString()))));
+ assertEquals(1, ChangingShard.page(old.shard, "ann", 0, 10).getMessagesCount()); }
+
+ @Test void anImportCannotFollowAMessageFromBeforeChangesWereEnabled() {
+ ChangingShard late = new ChangingShard(1, false);
+ late.shard.publish(TestShard.bodies(ChangingShard.message("ann", "live").build().toByteString()));
+ late.shard.policy(policy -> policy.setChanges(true));
+
+ PublishOutcome outcome = late.shard.publish(TestShard.bodies(ChangingShard.message("ann", "old").setTimeMs(1).build().toByteString()));
+
+ assertEquals(Reason.REASON_INVALID_ARGUMENT, TestShard.refusal(outcome).getReason()); }
 }

@@ -29,6 +29,7 @@ record ThreadRules(ChangeRows rows, long logTime) {
     Error imported(Iterable<MessageBody> messages) {
         Optional<Located> present = rows.newest();
         long newest = present.map(Located::shownMillis).orElse(0L);
+boolean hasLive = rows.head().firstReadable() < rows.head().firstLabelled() || present.filter(last -> !last.label().isImported()).isPresent();
         for (MessageBody each : messages) {
             long millis = MessageTimes.of(each, logTime);
             if (millis < newest || millis > logTime) {
@@ -37,7 +38,7 @@ record ThreadRules(ChangeRows rows, long logTime) {
                         : "a time in the past";
                 return Refusals.malformed("time", Instant.ofEpochMilli(millis), expected);
             }
-            if (present.filter(last -> !last.label().isImported()).isPresent()) {
+            if (hasLive) {
                 return Refusals.malformed(
                         "time",
                         Instant.ofEpochMilli(millis),

@@ -1,5 +1,6 @@
 package dev.skein.cli.transfer;
 
+import tools.jackson.databind.ObjectReader;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import java.io.IOException;
@@ -13,7 +14,9 @@ import tools.jackson.databind.DeserializationFeature;
 /** Reads a file of {@link Line}s. */
 final class JsonLines {
 
-    private JsonLines() {}
+    private static final ObjectReader READER = Line.JSON.readerFor(Line.class).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+private JsonLines() {}
 
     /** @throws IllegalArgumentException naming the first malformed line */
     static void read(Path file, Consumer<Line> each) throws IOException {
@@ -22,10 +25,7 @@ final class JsonLines {
             try {
                 while (parser.nextToken() != null) {
                     number = parser.currentTokenLocation().getLineNr();
-                    Line line = Line.JSON
-                            .readerFor(Line.class)
-                            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                            .readValue(parser);
+                    Line line = READER.readValue(parser);
                     Checks.check(line != null, file + ", line " + number, "null", "an object with a type");
                     each.accept(line);
                 }

@@ -37,7 +37,7 @@ sealed interface Line {
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
-    Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+    Pattern LONE_SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}]");
 
     /** The name without a namespace. */
     String room();
