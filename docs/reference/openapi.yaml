@@ -304,6 +304,96 @@ paths:
           $ref: '#/components/responses/Failed'
         5XX:
           $ref: '#/components/responses/Failed'
+  /api/directory:
+    post:
+      operationId: directory
+      summary: List a namespace's open rooms, or all its rooms
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiDirectoryRequest'
+            example:
+              namespace: teams
+              limit: 10
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiDirectoryResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
+  /api/totals:
+    post:
+      operationId: totals
+      summary: Count a user's unread messages and mentions in all rooms
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiTotalsRequest'
+            example:
+              namespace: teams
+              user: alice
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiTotalsResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
+  /api/mark_all_read:
+    post:
+      operationId: mark_all_read
+      summary: Mark all of a user's rooms as read
+      parameters:
+      - $ref: '#/components/parameters/ErrorMode'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ApiTotalsRequest'
+            example:
+              namespace: teams
+              user: alice
+      responses:
+        '200':
+          description: A result or an error.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  result:
+                    $ref: '#/components/schemas/ApiMarkAllReadResult'
+                  error:
+                    $ref: '#/components/schemas/Error'
+        4XX:
+          $ref: '#/components/responses/Failed'
+        5XX:
+          $ref: '#/components/responses/Failed'
   /api/presence:
     post:
       operationId: presence
@@ -1204,6 +1294,12 @@ components:
           $ref: '#/components/schemas/ApiParticipantsRequest'
         rooms:
           $ref: '#/components/schemas/ApiRoomsRequest'
+        directory:
+          $ref: '#/components/schemas/ApiDirectoryRequest'
+        totals:
+          $ref: '#/components/schemas/ApiTotalsRequest'
+        mark_all_read:
+          $ref: '#/components/schemas/ApiTotalsRequest'
         presence:
           $ref: '#/components/schemas/PresenceRequest'
         presence_stats:
@@ -1254,6 +1350,12 @@ components:
           $ref: '#/components/schemas/ApiParticipantsResult'
         rooms:
           $ref: '#/components/schemas/ApiRoomsResult'
+        directory:
+          $ref: '#/components/schemas/ApiDirectoryResult'
+        totals:
+          $ref: '#/components/schemas/ApiTotalsResult'
+        mark_all_read:
+          $ref: '#/components/schemas/ApiMarkAllReadResult'
         presence:
           $ref: '#/components/schemas/PresenceResult'
         presence_stats:
@@ -1397,6 +1499,27 @@ components:
         user:
           type: string
           description: The author, in a namespace with `changes`.
+        thread:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The offset of the message that it replies to. Readers get it
+            as the tag skein-edge-thread.
+        mentions:
+          type: array
+          items:
+            type: string
+          description: Up to 50 users. Readers get them as a JSON array in the tag
+            skein-edge-mentions.
+        mentions_everybody:
+          type: boolean
+          description: Readers get the tag skein-edge-everybody.
+        time:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Imports the message with this time, in milliseconds since 1970.
+            Needs the permission `import`. Readers get the tag skein-edge-imported.
     ApiChange:
       type: object
       description: See skein.client.v1.Change. Subscribers get it as the tags skein-edge-change,
@@ -1431,8 +1554,9 @@ components:
       properties:
         action:
           type: string
-          description: create, open_direct, update, add, join, leave, remove, set_role,
-            mute, ban, unban, mark_unread or forget.
+          description: create, open_direct, update, delete, add, join, leave, remove,
+            set_role, hand_over, mute, ban, unban, pin, unpin, mark_unread, prefer
+            or forget.
         user:
           type: string
         role:
@@ -1448,6 +1572,27 @@ components:
           type: boolean
         description:
           description: Any JSON value; {} for one without content.
+        slow_mode_ms:
+          type: integer
+          format: int64
+          minimum: 0
+        moderators_only:
+          type: boolean
+        expected_version:
+          type: integer
+          format: int64
+          minimum: 0
+        message:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The offset of the message to pin or unpin.
+        stay_out:
+          type: boolean
+        favorite:
+          type: boolean
+        silenced:
+          type: boolean
     ApiPublishResult:
       type: object
       properties:
@@ -1593,7 +1738,8 @@ components:
         time:
           type: integer
           format: int64
-          description: Log time, milliseconds since 1970.
+          description: Log time, or an imported message's own, in milliseconds since
+            1970.
         key:
           type: string
           description: 'The message''s key; empty: none.'
@@ -1633,6 +1779,21 @@ components:
           format: int64
           minimum: 0
           description: The offset of the last edit; 0 if there is none.
+        replies:
+          type: integer
+          format: int64
+          minimum: 0
+          description: How many replies it has.
+        last_reply:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The offset of the last of them.
+        last_reply_time:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The time of that reply, in milliseconds since 1970.
     ClientInfo:
       type: object
       description: Who published, or is there.
@@ -1692,6 +1853,32 @@ components:
         outline:
           type: boolean
           description: Return `outlines` in place of `publications`.
+        after:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The oldest messages with a higher offset.
+        around:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The page around this offset.
+        at:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The page around this time, in milliseconds since 1970.
+        first_unread:
+          type: boolean
+          description: The page around the user's first unread message.
+        thread:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The replies to the message with this offset.
+        pinned:
+          type: boolean
+          description: Only the room's pinned messages.
     ApiFoldedHistoryResult:
       type: object
       description: See skein.client.v1.FoldedHistoryResponse.
@@ -1721,6 +1908,17 @@ components:
           items:
             $ref: '#/components/schemas/MessageOutline'
           description: Oldest first.
+        after:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The `after` of the next newer page, if there is one.
+        anchor:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The offset of the message that `around`, `at` or `first_unread`
+            has found.
     MessageOutline:
       type: object
       description: A folded message without what its author wrote.
@@ -1761,6 +1959,19 @@ components:
           format: int64
           minimum: 0
           description: Of the last edit; 0 if there is none.
+        replies:
+          type: integer
+          format: int64
+          minimum: 0
+          description: See ApiPublication.
+        last_reply:
+          type: integer
+          format: int64
+          minimum: 0
+        last_reply_time:
+          type: integer
+          format: int64
+          minimum: 0
     ApiUnreadRequest:
       type: object
       description: See skein.client.v1.CountUnreadRequest.
@@ -1892,6 +2103,30 @@ components:
           $ref: '#/components/schemas/ApiParticipant'
         direct_with:
           type: string
+        slow_mode_ms:
+          type: integer
+          format: int64
+          minimum: 0
+        moderators_only:
+          type: boolean
+        version:
+          type: integer
+          format: int64
+          minimum: 0
+        pins:
+          type: array
+          items:
+            type: integer
+            format: int64
+            minimum: 0
+        blocked:
+          type: boolean
+        blocking:
+          type: boolean
+        direct_users:
+          type: array
+          items:
+            type: string
     ApiParticipant:
       type: object
       description: See skein.client.v1.Participant.
@@ -2014,6 +2249,88 @@ components:
           minimum: 0
         epoch:
           type: string
+        mentions:
+          type: integer
+          format: int64
+          minimum: 0
+        first_mention:
+          type: integer
+          format: int64
+          minimum: 0
+        first_mention_thread:
+          type: integer
+          format: int64
+          minimum: 0
+        favorite:
+          type: boolean
+        silenced:
+          type: boolean
+    ApiDirectoryRequest:
+      type: object
+      description: See skein.client.v1.ListDirectoryRequest.
+      properties:
+        namespace:
+          type: string
+        prefix:
+          type: string
+        after:
+          type: string
+        limit:
+          type: integer
+          format: int64
+          minimum: 0
+        all:
+          type: boolean
+        user:
+          type: string
+    ApiDirectoryResult:
+      type: object
+      description: See skein.client.v1.ListDirectoryResponse.
+      properties:
+        rooms:
+          type: array
+          items:
+            $ref: '#/components/schemas/ApiRoom'
+        next:
+          type: string
+    ApiTotalsRequest:
+      type: object
+      description: See skein.client.v1.TotalsRequest.
+      properties:
+        namespace:
+          type: string
+        user:
+          type: string
+    ApiTotalsResult:
+      type: object
+      description: See skein.client.v1.Totals.
+      properties:
+        unread:
+          type: integer
+          format: int64
+          minimum: 0
+        mentions:
+          type: integer
+          format: int64
+          minimum: 0
+        rooms:
+          type: integer
+          format: int64
+          minimum: 0
+        more_unread:
+          type: boolean
+        partial:
+          type: boolean
+    ApiMarkAllReadResult:
+      type: object
+      description: See skein.client.v1.MarkAllReadResponse.
+      properties:
+        rooms:
+          type: integer
+          format: int64
+          minimum: 0
+        more:
+          type: boolean
     PresenceRequest:
       type: object
       description: Asks who is there.

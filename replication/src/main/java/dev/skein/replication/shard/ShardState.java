@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.shard.change.ChangeRows;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -126,7 +127,7 @@ final class ShardState {
         consumers = new ConsumerTable(writes, progress);
         ChangeIndex labelled = new ChangeIndex(writes, progress);
         changes = new ChangeApplier(labelled, channels, deletions);
-        rooms = new RoomTable(writes, progress, channels);
+        rooms = new RoomTable(writes, progress, channels, this::hasMessage);
         tails = new TailEvents(changes::takeUndone);
         imports = new ImportApplier(
                 progress,
@@ -222,7 +223,7 @@ final class ShardState {
             Slice slice = new Slice(section, tail.ordinal(), tail.count(), tail.shardSerial());
             changes.stored(tail.channel(), tail.section(), slice.at(locator.locate(slice)), tail.serial());
             if (progress.hasParticipants()) {
-                rooms.stored(tail);
+                rooms.stored(tail.channel().toString(), tail.section(), tail.ordinal(), tail.count(), tail.serial());
             }
         }
     }
@@ -363,4 +364,6 @@ final class ShardState {
         ids.sweep(0);
         producers.sweep(0);
     }
+
+private boolean hasMessage(String channel, long serial) { return new ChangeRows(writes, channels.head(channel)).unexpired(serial, progress.logTime) != null; }
 }

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.room;
 
+import java.util.function.BiPredicate;
 import static dev.skein.replication.shard.room.RoomRows.takesPart;
 
 import dev.skein.core.FeatureLevel;
@@ -14,14 +15,12 @@ import dev.skein.proto.replication.v1.ParticipantRecord;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RoomRecord;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.shard.change.ChangeRows;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.RemovalCause;
 import dev.skein.replication.shard.channel.RemovalListener;
 import dev.skein.replication.shard.channel.TrimmedRun;
 import dev.skein.replication.shard.dedup.Publication;
-import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
@@ -48,7 +47,7 @@ public final class RoomTable implements RemovalListener {
     /** Participants whom a deletion removes at once, and then each entry of cleanup. */
     private static final int CLEARED_MAX = 1_024;
 
-    private final PendingWrites writes;
+    private final BiPredicate<String, Long> hasMessage;
     private final Progress progress;
     private final ChannelTable channels;
     private final RoomRows rows;
@@ -60,8 +59,8 @@ public final class RoomTable implements RemovalListener {
     /** Of the present batch. It affects no stored state. */
     private final Set<RoomActivity> activity = new LinkedHashSet<>();
 
-    public RoomTable(PendingWrites writes, Progress progress, ChannelTable channels) {
-        this.writes = writes;
+    /** @param hasMessage whether a serial of a channel is a message that can be read */
+ public RoomTable(PendingWrites writes, Progress progress, ChannelTable channels, BiPredicate<String, Long> hasMessage) { this.hasMessage = hasMessage;
         this.progress = progress;
         this.channels = channels;
         this.rows = new RoomRows(writes);
@@ -152,18 +151,16 @@ public final class RoomTable implements RemovalListener {
         return longest;
     }
 
-    /** A section that has passed {@link #check} has added messages to a channel. */
-    public void stored(TailSlice slice) {
-        String channel = slice.channel().toString();
-        SectionView section = slice.section();
+    /** A section that has passed {@link #check} has added its messages from an ordinal on to a channel, from a serial on. */
+    public void stored(String channel, SectionView section, int ordinal, int count, long serial) {
         if (!MessageFields.hasChange(section, 0)) {
-            added(channel, slice);
+            added(channel, section, ordinal, count, serial);
             return;
         }
         MessageBody body = MessageFields.decode(section.message(0));
         ChangeKind kind = body.getChange().getKind();
         if (kind == ChangeKind.CHANGE_KIND_ROOM) {
-            write(edit(section, slice.serial()));
+            write(edit(section, serial));
         } else if (kind == ChangeKind.CHANGE_KIND_READ) {
             marked(channel, Authors.user(body));
         } else if (ChangeKinds.isRevision(kind)) {
@@ -234,21 +231,21 @@ public final class RoomTable implements RemovalListener {
         return progress.hasLevel(FeatureLevel.SAFE_DEFAULTS);
     }
 
-    private void added(String channel, TailSlice slice) {
+    private void added(String channel, SectionView section, int ordinal, int count, long serial) {
         note(channel, "");
         if (!isCurrent()) {
             writer.setActivity(channel, progress.logTime);
             return;
         }
-        for (int i = slice.count() - 1; i >= 0; i--) {
-            MessageBody body = MessageFields.decode(slice.section().message(slice.ordinal() + i));
+        for (int i = count - 1; i >= 0; i--) {
+            MessageBody body = MessageFields.decode(section.message(ordinal + i));
             if (body.getThread() == 0) {
                 writer.setActivity(channel, MessageTimes.of(body, progress.logTime));
                 break;
             }
         }
         if (RoomChanges.isDirect(channel)) {
-            RoomDraft draft = new RoomDraft(rows, progress, channel, slice.serial(), progress.logTime);
+            RoomDraft draft = new RoomDraft(rows, progress, channel, serial, progress.logTime);
             DirectEdit.bringBack(draft);
             if (!draft.changedParticipants().isEmpty()) {
                 write(draft);
@@ -261,8 +258,8 @@ public final class RoomTable implements RemovalListener {
         String channel = section.channel(0);
         long millis = Math.min(progress.logTime, MessageTimes.of(body, progress.logTime));
         RoomDraft draft = new RoomDraft(rows, progress, channel, serial, millis);
-        ChangeRows messages = new ChangeRows(writes, channels.head(channel));
-        new RoomEdit(draft, body, section.byUser()).plan(pin -> messages.unexpired(pin, progress.logTime) != null);
+        
+        new RoomEdit(draft, body, section.byUser()).plan(pin -> hasMessage.test(channel, pin));
         return draft;
     }
 

@@ -1,5 +1,7 @@
 package dev.skein.server.consumer.webhook;
 
+import dev.skein.wire.RoomChanges;
+import dev.skein.proto.client.v1.RoomChange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hasher;
@@ -13,7 +15,6 @@ import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.edge.v1.ClientInfo;
-import dev.skein.server.gateway.protocol.ApiRoomChanges;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.MessageTimes;
@@ -152,13 +153,44 @@ final class Batch {
         json.writeStringProperty("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
         json.writeBooleanProperty("moderator", change.getModerator());
         if (change.hasRoom()) {
-            json.writeName("room");
-            json.writeRawValue(ApiRoomChanges.json(change.getRoom()).toStringUtf8());
+            writeRoomChange(json, change.getRoom());
         }
         json.writeEndObject();
     }
 
-    /** Only what is set. */
+        /** With the gateway's names. */
+    private static void writeRoomChange(JsonGenerator json, RoomChange change) {
+        json.writeObjectPropertyStart("room");
+        json.writeStringProperty("action", RoomChanges.word(change.getAction()));
+        if (!change.getUser().isEmpty()) {
+            json.writeStringProperty("user", change.getUser());
+        }
+        if (RoomChanges.isKnown(change.getRole())) {
+            json.writeStringProperty("role", RoomChanges.word(change.getRole()));
+        }
+        if (change.getMuteMs() != 0) {
+            json.writeNumberProperty("mute_ms", change.getMuteMs());
+        }
+        if (change.hasOpen()) {
+            json.writeBooleanProperty("open", change.getOpen());
+        }
+        if (change.hasHideHistory()) {
+            json.writeBooleanProperty("hide_history", change.getHideHistory());
+        }
+if (change.hasSlowModeMs()) { json.writeNumberProperty("slow_mode_ms", change.getSlowModeMs()); }
+if (change.hasModeratorsOnly()) { json.writeBooleanProperty("moderators_only", change.getModeratorsOnly()); }
+if (change.getMessage() != 0) { json.writeNumberProperty("message", change.getMessage()); }
+if (change.getStayOut()) { json.writeBooleanProperty("stay_out", true); }
+if (change.hasFavorite()) { json.writeBooleanProperty("favorite", change.getFavorite()); }
+if (change.hasSilenced()) { json.writeBooleanProperty("silenced", change.getSilenced()); }
+        if (!change.getDescription().isEmpty()) {
+            json.writeName("description");
+            json.writeRawValue(change.getDescription());
+        }
+        json.writeEndObject();
+    }
+
+/** Only what is set. */
     private static void writeThreading(JsonGenerator json, MessageBody body) {
         if (body.getThread() != 0) {
             json.writeNumberProperty("thread", body.getThread());

@@ -11,7 +11,7 @@ import dev.skein.wire.RoomChanges;
 import java.util.List;
 
 /** Room changes in the gateway's JSON. */
-public final class ApiRoomChanges {
+final class ApiRoomChanges {
 
     private static final List<String> OPTIONS =
             List.of("open", "hide_history", "slow_mode_ms", "moderators_only", "favorite", "silenced");
@@ -40,7 +40,7 @@ public final class ApiRoomChanges {
     }
 
     /** The text of a room change, wherever it is shown as JSON. */
-    public static ByteString json(RoomChange change) {
+    static ByteString json(RoomChange change) {
         return ByteString.copyFrom(JsonFields.bytes(written(change)));
     }
 
