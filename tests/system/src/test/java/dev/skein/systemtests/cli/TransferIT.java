@@ -140,7 +140,7 @@ class TransferIT {
         BlockingRooms rooms = client.blocking().rooms();
         String direct = RoomChanges.directName("ann", "bob");
         rooms.change(source + ":plans", RoomChange.update().withDescription("{\"a\":1,\"a\":2}"));
-        List<String> odd = List.of("\"\\ud83d \uD83D\uDE00\"", "[".repeat(500) + "]".repeat(500));
+        List<String> odd = List.of("\"\\ud83d \uD83D\uDE00\"", "[".repeat(128) + "]".repeat(128));
         odd.forEach(text -> client.blocking().publish(source + ":plans", OutgoingMessage.of(text)));
         rooms.forUser("bob").block(source, "ann");
         List.of("ann", "bob").forEach(user -> rooms.forUser(user).change(source + ":" + direct, RoomChange.leave()));

@@ -70,58 +70,38 @@ final class RoomFormat {
     }
 
     private static Map<String, Object> json(Room room) {
-        return Json.of(
-                "channel",
-                room.channel(),
-                "open",
-                room.open(),
-                "hideHistory",
-                room.hideHistory(),
-                "direct",
-                room.direct(),
-                "directWith",
-                room.directWith().orElse(null),
-                "description",
-                room.description().orElse(null),
-                "participants",
-                room.participants(),
-                "slowModeMs",
-                room.slowMode().toMillis(),
-                "moderatorsOnly",
-                room.moderatorsOnly(),
-                "version",
-                room.version(),
-                "pins",
-                room.pins(),
-                "own",
-                room.own().map(RoomFormat::json).orElse(null),
-                "epoch",
-                room.position().epoch(),
-                "serial",
-                room.position().serial());
+        Map<String, Object> json = Json.of(
+                "channel", room.channel(),
+                "open", room.open(),
+                "hideHistory", room.hideHistory(),
+                "direct", room.direct(),
+                "directWith", room.directWith().orElse(null),
+                "description", room.description().orElse(null),
+                "participants", room.participants(),
+                "own", room.own().map(RoomFormat::json).orElse(null),
+                "epoch", room.position().epoch(),
+                "serial", room.position().serial());
+        json.putAll(Json.of(
+                "slowModeMs", room.slowMode().toMillis(),
+                "moderatorsOnly", room.moderatorsOnly(),
+                "version", room.version(),
+                "pins", room.pins()));
+        return json;
     }
 
     private static Map<String, Object> json(ListedRoom listed) {
         Map<String, Object> json = json(listed.room());
         json.putAll(Json.of(
-                "activity",
-                listed.activity().toString(),
-                "unread",
-                listed.unread(),
-                "moreUnread",
-                listed.moreUnread(),
-                "markedUnread",
-                listed.markedUnread(),
-                "mentions",
-                listed.mentions(),
-                "favorite",
-                listed.favorite(),
-                "silenced",
-                listed.silenced(),
-                "lastMessage",
-                listed.lastMessage().map(MessageFormat::json).orElse(null),
-                "lastMessageOmitted",
-                listed.lastMessageOmitted()));
+                "activity", listed.activity().toString(),
+                "unread", listed.unread(),
+                "moreUnread", listed.moreUnread(),
+                "markedUnread", listed.markedUnread(),
+                "lastMessage", listed.lastMessage().map(MessageFormat::json).orElse(null),
+                "lastMessageOmitted", listed.lastMessageOmitted()));
+        json.putAll(Json.of(
+                "mentions", listed.mentions(),
+                "favorite", listed.favorite(),
+                "silenced", listed.silenced()));
         return json;
     }
 
