@@ -26,6 +26,8 @@ interface Source<V> {
 const LOADING = { loading: true };
 /** Between two reads, so that a busy room causes few. */
 const PAUSE_MS = 500;
+/** A namespace need not report who comes and goes. */
+const PRESENCE_MS = 10_000;
 
 /** Who is in a channel, each user once, by name. It receives every message of the channel, so it suits small ones. */
 export function usePresence(client: Skein | undefined, channel: string | undefined): Read<string[]> {
@@ -34,7 +36,13 @@ export function usePresence(client: Skein | undefined, channel: string | undefin
     follow: (changed) => {
       const subscription = skein.subscribe(name, { onMessage: () => undefined, onJoin: changed, onLeave: changed });
       subscription.started.then(changed, changed);
-      return subscription;
+      const timer = setInterval(changed, PRESENCE_MS);
+      return {
+        close: () => {
+          clearInterval(timer);
+          subscription.close();
+        },
+      };
     },
   }));
 }

@@ -283,16 +283,19 @@ class ParticipantsIT {
         assertOk(change(ann, "a", "'add','user':'bob'"));
     }
 
-    @Test void theDirectoryShowsABannedUserOnlyTheName() { createWithBob("a", ",'open':true,'description':'plans'");
- String query = "'namespace':'" + namespace + "'";
- assertTrue(call(bob, "directory", query).toString().contains("plans"));
+    @Test
+    void theDirectoryShowsABannedUserOnlyTheName() {
+        createWithBob("a", ",'open':true,'description':'plans'");
+        String query = "'namespace':'" + namespace + "'";
+        assertTrue(call(bob, "directory", query).toString().contains("plans"));
 
- assertOk(change(ann, "a", "'ban','user':'bob'"));
+        assertOk(change(ann, "a", "'ban','user':'bob'"));
 
- String page = call(bob, "directory", query).toString();
- assertTrue(page.contains(namespace + ":a") && !page.contains("plans"), page); }
+        String page = call(bob, "directory", query).toString();
+        assertTrue(page.contains(namespace + ":a") && !page.contains("plans"), page);
+    }
 
-@Test
+    @Test
     void aMutedLastOwnerCanHandOverAndLeave() {
         createWithBob("a", "");
         assertOk(change(ann, "a", "'mute','user':'bob','mute_ms':3600000"));

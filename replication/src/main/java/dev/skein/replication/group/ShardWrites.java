@@ -1,7 +1,5 @@
 package dev.skein.replication.group;
 
-import dev.skein.replication.shard.channel.Threading;
-import dev.skein.replication.shard.row.Refusals;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.FeatureLevel;
@@ -19,6 +17,8 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
+import dev.skein.replication.shard.channel.Threading;
+import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.Errors;
 import dev.skein.wire.Restrictions;
 import dev.skein.wire.SectionView;
@@ -51,8 +51,12 @@ final class ShardWrites {
                     .ifPresent(told -> proposer.publish(section, told, state::notLeading));
             return;
         }
-        Optional<Error> refused =
-                state.refusal.filter(why -> !passesFullDisk(section, why)).or(this::clockInDoubt).or(() -> awaitsLevel(section)); if (refused.isPresent() && proposer.isOpen()) { whenDone.accept(new PublishOutcome.Refused(refused.get()));
+        Optional<Error> refused = state.refusal
+                .filter(why -> !passesFullDisk(section, why))
+                .or(this::clockInDoubt)
+                .or(() -> awaitsLevel(section));
+        if (refused.isPresent() && proposer.isOpen()) {
+            whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
             if (refused.isEmpty() && !proposer.isOpen() && isCandidate()) {
                 proposer.awaitElection(state::notLeading);
@@ -62,10 +66,15 @@ final class ShardWrites {
     }
 
     /** Apply ignores these fields until the shard has its level, which may be a moment after the cluster. */
- private Optional<Error> awaitsLevel(SectionView section) {
- return machine.policy().getChanges() && machine.featureLevel() < FeatureLevel.SAFE_DEFAULTS && Threading.isIn(section) ? Optional.of(Refusals.changesPending()) : Optional.empty(); }
+    private Optional<Error> awaitsLevel(SectionView section) {
+        return machine.policy().getChanges()
+                        && machine.featureLevel() < FeatureLevel.SAFE_DEFAULTS
+                        && Threading.isIn(section)
+                ? Optional.of(Refusals.changesPending())
+                : Optional.empty();
+    }
 
-/** Below the level, a follower on a full disk may refuse the entry, and with it every later deletion. */
+    /** Below the level, a follower on a full disk may refuse the entry, and with it every later deletion. */
     private boolean passesFullDisk(SectionView section, Error refusal) {
         return refusal.getReason() == Reason.REASON_DISK_FULL
                 && machine.featureLevel() >= FeatureLevel.SAFE_DEFAULTS

@@ -14,7 +14,6 @@ import dev.skein.replication.shard.change.ChangeApplier;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.RunBuilder;
-import dev.skein.replication.shard.channel.Threading;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.dedup.PauseTable;
 import dev.skein.replication.shard.dedup.ProducerTable;

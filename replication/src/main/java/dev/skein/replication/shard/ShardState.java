@@ -1,6 +1,5 @@
 package dev.skein.replication.shard;
 
-import dev.skein.replication.shard.change.ChangeRows;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -16,6 +15,7 @@ import dev.skein.replication.TailMessage;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.shard.change.ChangeApplier;
 import dev.skein.replication.shard.change.ChangeIndex;
+import dev.skein.replication.shard.change.ChangeRows;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.ChannelTable;
@@ -365,5 +365,7 @@ final class ShardState {
         producers.sweep(0);
     }
 
-private boolean hasMessage(String channel, long serial) { return new ChangeRows(writes, channels.head(channel)).unexpired(serial, progress.logTime) != null; }
+    private boolean hasMessage(String channel, long serial) {
+        return new ChangeRows(writes, channels.head(channel)).unexpired(serial, progress.logTime) != null;
+    }
 }

@@ -1,6 +1,5 @@
 package dev.skein.replication.shard;
 
-import dev.skein.replication.PublishOutcome;
 import static dev.skein.replication.shard.ChangingShard.change;
 import static dev.skein.replication.shard.ChangingShard.folded;
 import static dev.skein.replication.shard.ChangingShard.message;
@@ -16,6 +15,7 @@ import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.change.GoneQueue;
 import java.io.IOException;
 import java.util.Collections;
@@ -346,19 +346,29 @@ final class ChangesTest {
         assertEquals(List.of("1@403 final +=101*"), folded(shard, "bob"));
     }
 
-@Test void belowLevel9AReplyIsStoredAsAnOrdinaryMessageAsTheReleaseDoes() {
- ChangingShard old = new ChangingShard(1, true, FeatureLevel.CROWDS);
- MessageBody reply = ChangingShard.message("ann", "hi").setThread(7).setMentionsEverybody(true).setTimeMs(Long.MAX_VALUE).build();
+    @Test
+    void belowLevel9AReplyIsStoredAsAnOrdinaryMessageAsTheReleaseDoes() {
+        ChangingShard old = new ChangingShard(1, true, FeatureLevel.CROWDS);
+        MessageBody reply = ChangingShard.message("ann", "hi")
+                .setThread(7)
+                .setMentionsEverybody(true)
+                .setTimeMs(Long.MAX_VALUE)
+                .build();
 
- assertEquals("1", ChangingShard.describe(old.shard.publish(TestShard.bodies(reply.toByteString()))));
- assertEquals(1, ChangingShard.page(old.shard, "ann", 0, 10).getMessagesCount()); }
+        assertEquals("1", ChangingShard.describe(old.shard.publish(TestShard.bodies(reply.toByteString()))));
+        assertEquals(1, ChangingShard.page(old.shard, "ann", 0, 10).getMessagesCount());
+    }
 
- @Test void anImportCannotFollowAMessageFromBeforeChangesWereEnabled() {
- ChangingShard late = new ChangingShard(1, false);
- late.shard.publish(TestShard.bodies(ChangingShard.message("ann", "live").build().toByteString()));
- late.shard.policy(policy -> policy.setChanges(true));
+    @Test
+    void anImportCannotFollowAMessageFromBeforeChangesWereEnabled() {
+        ChangingShard late = new ChangingShard(1, false);
+        late.shard.publish(
+                TestShard.bodies(ChangingShard.message("ann", "live").build().toByteString()));
+        late.shard.policy(policy -> policy.setChanges(true));
 
- PublishOutcome outcome = late.shard.publish(TestShard.bodies(ChangingShard.message("ann", "old").setTimeMs(1).build().toByteString()));
+        PublishOutcome outcome = late.shard.publish(TestShard.bodies(
+                ChangingShard.message("ann", "old").setTimeMs(1).build().toByteString()));
 
- assertEquals(Reason.REASON_INVALID_ARGUMENT, TestShard.refusal(outcome).getReason()); }
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, TestShard.refusal(outcome).getReason());
+    }
 }

@@ -29,7 +29,8 @@ record ThreadRules(ChangeRows rows, long logTime) {
     Error imported(Iterable<MessageBody> messages) {
         Optional<Located> present = rows.newest();
         long newest = present.map(Located::shownMillis).orElse(0L);
-boolean hasLive = rows.head().firstReadable() < rows.head().firstLabelled() || present.filter(last -> !last.label().isImported()).isPresent();
+        boolean hasLive = rows.head().firstReadable() < rows.head().firstLabelled()
+                || present.filter(last -> !last.label().isImported()).isPresent();
         for (MessageBody each : messages) {
             long millis = MessageTimes.of(each, logTime);
             if (millis < newest || millis > logTime) {

@@ -176,7 +176,11 @@ final class RoomReader {
     private List<Room> directory(ListDirectoryRequest query) {
         String prefix = query.getNamespace() + ":" + query.getPrefix();
         return rooms.directory(prefix, query.getAfter(), query.getAll(), query.getLimit()).stream()
-                .map(channel -> !user.isEmpty() && rooms.participant(channel, user).getBanned() ? Room.newBuilder().setChannel(channel) : views.described(channel, Objects.requireNonNull(rooms.room(channel)))).map(Room.Builder::build)
+                .map(channel ->
+                        !user.isEmpty() && rooms.participant(channel, user).getBanned()
+                                ? Room.newBuilder().setChannel(channel)
+                                : views.described(channel, Objects.requireNonNull(rooms.room(channel))))
+                .map(Room.Builder::build)
                 .toList();
     }
 

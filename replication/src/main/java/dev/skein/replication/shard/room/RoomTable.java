@@ -1,6 +1,5 @@
 package dev.skein.replication.shard.room;
 
-import java.util.function.BiPredicate;
 import static dev.skein.replication.shard.room.RoomRows.takesPart;
 
 import dev.skein.core.FeatureLevel;
@@ -35,6 +34,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +60,9 @@ public final class RoomTable implements RemovalListener {
     private final Set<RoomActivity> activity = new LinkedHashSet<>();
 
     /** @param hasMessage whether a serial of a channel is a message that can be read */
- public RoomTable(PendingWrites writes, Progress progress, ChannelTable channels, BiPredicate<String, Long> hasMessage) { this.hasMessage = hasMessage;
+    public RoomTable(
+            PendingWrites writes, Progress progress, ChannelTable channels, BiPredicate<String, Long> hasMessage) {
+        this.hasMessage = hasMessage;
         this.progress = progress;
         this.channels = channels;
         this.rows = new RoomRows(writes);
@@ -258,7 +260,7 @@ public final class RoomTable implements RemovalListener {
         String channel = section.channel(0);
         long millis = Math.min(progress.logTime, MessageTimes.of(body, progress.logTime));
         RoomDraft draft = new RoomDraft(rows, progress, channel, serial, millis);
-        
+
         new RoomEdit(draft, body, section.byUser()).plan(pin -> hasMessage.test(channel, pin));
         return draft;
     }

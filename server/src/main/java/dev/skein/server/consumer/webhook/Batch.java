@@ -1,7 +1,5 @@
 package dev.skein.server.consumer.webhook;
 
-import dev.skein.wire.RoomChanges;
-import dev.skein.proto.client.v1.RoomChange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hasher;
@@ -13,11 +11,13 @@ import dev.skein.proto.client.v1.Delivery;
 import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.MessageTimes;
+import dev.skein.wire.RoomChanges;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.Base64;
@@ -158,7 +158,7 @@ final class Batch {
         json.writeEndObject();
     }
 
-        /** With the gateway's names. */
+    /** With the gateway's names. */
     private static void writeRoomChange(JsonGenerator json, RoomChange change) {
         json.writeObjectPropertyStart("room");
         json.writeStringProperty("action", RoomChanges.word(change.getAction()));
@@ -177,12 +177,24 @@ final class Batch {
         if (change.hasHideHistory()) {
             json.writeBooleanProperty("hide_history", change.getHideHistory());
         }
-if (change.hasSlowModeMs()) { json.writeNumberProperty("slow_mode_ms", change.getSlowModeMs()); }
-if (change.hasModeratorsOnly()) { json.writeBooleanProperty("moderators_only", change.getModeratorsOnly()); }
-if (change.getMessage() != 0) { json.writeNumberProperty("message", change.getMessage()); }
-if (change.getStayOut()) { json.writeBooleanProperty("stay_out", true); }
-if (change.hasFavorite()) { json.writeBooleanProperty("favorite", change.getFavorite()); }
-if (change.hasSilenced()) { json.writeBooleanProperty("silenced", change.getSilenced()); }
+        if (change.hasSlowModeMs()) {
+            json.writeNumberProperty("slow_mode_ms", change.getSlowModeMs());
+        }
+        if (change.hasModeratorsOnly()) {
+            json.writeBooleanProperty("moderators_only", change.getModeratorsOnly());
+        }
+        if (change.getMessage() != 0) {
+            json.writeNumberProperty("message", change.getMessage());
+        }
+        if (change.getStayOut()) {
+            json.writeBooleanProperty("stay_out", true);
+        }
+        if (change.hasFavorite()) {
+            json.writeBooleanProperty("favorite", change.getFavorite());
+        }
+        if (change.hasSilenced()) {
+            json.writeBooleanProperty("silenced", change.getSilenced());
+        }
         if (!change.getDescription().isEmpty()) {
             json.writeName("description");
             json.writeRawValue(change.getDescription());
@@ -190,7 +202,7 @@ if (change.hasSilenced()) { json.writeBooleanProperty("silenced", change.getSile
         json.writeEndObject();
     }
 
-/** Only what is set. */
+    /** Only what is set. */
     private static void writeThreading(JsonGenerator json, MessageBody body) {
         if (body.getThread() != 0) {
             json.writeNumberProperty("thread", body.getThread());

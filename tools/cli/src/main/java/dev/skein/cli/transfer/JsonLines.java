@@ -1,6 +1,5 @@
 package dev.skein.cli.transfer;
 
-import tools.jackson.databind.ObjectReader;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import java.io.IOException;
@@ -10,13 +9,15 @@ import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectReader;
 
 /** Reads a file of {@link Line}s. */
 final class JsonLines {
 
-    private static final ObjectReader READER = Line.JSON.readerFor(Line.class).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader READER =
+            Line.JSON.readerFor(Line.class).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-private JsonLines() {}
+    private JsonLines() {}
 
     /** @throws IllegalArgumentException naming the first malformed line */
     static void read(Path file, Consumer<Line> each) throws IOException {

@@ -141,7 +141,8 @@ final class RoomImport {
     private List<Line.Message> missing() {
         List<Line.Message> missing = new ArrayList<>();
         for (Line.Message message : messages) {
-            if (!stored.isEmpty() && serialOf(message.id()) != null) { report.present();
+            if (!stored.isEmpty() && serialOf(message.id()) != null) {
+                report.present();
             } else if (message.time().isBefore(stored.newest)) {
                 report.skip(channel + " " + RoomWrites.sourceOf(message.id()), "the room has a newer message");
             } else {
@@ -186,7 +187,9 @@ final class RoomImport {
     }
 
     private void finish() {
-        for (Line.Message message : messages) { Instant edited = message.edited(); Long serial = edited != null || message.pinned() ? serialOf(message.id()) : null;
+        for (Line.Message message : messages) {
+            Instant edited = message.edited();
+            Long serial = edited != null || message.pinned() ? serialOf(message.id()) : null;
             if (serial != null && edited != null) {
                 writes.change(
                         "edit of " + message.id(),
