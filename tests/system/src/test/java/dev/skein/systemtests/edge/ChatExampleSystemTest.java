@@ -342,11 +342,11 @@ class ChatExampleSystemTest {
         chat.cluster.kill(PlaceName.region("us"));
         try {
             rex.await(text("[href$=release] .badge", "@1"))
-                    .tabTo("[href$=release]")
+                    .tabBackTo("[href$=release]")
                     .press("Enter");
             rex.await(text("#mention:not([hidden])", "1 unread mention"))
                     .await("shows('Build 200')")
-                    .tabTo("#mention")
+                    .tabBackTo("#mention")
                     .press("Enter");
             rex.await(text("#parent", "pia: Which day suits for the release?")).awaitFocus("#messages .mention");
             rex.press("Escape").type("Tuesday is fine.\n").await("shows('rex Tuesday is fine.')");
