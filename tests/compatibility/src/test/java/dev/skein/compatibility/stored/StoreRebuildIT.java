@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The snapshots and the log of every format are enough without RocksDB. */
 @Tag("slow")
+@Tag("long")
 class StoreRebuildIT {
     @ParameterizedTest
     @MethodSource("dev.skein.compatibility.stored.StoredDataIT#fixtures")
