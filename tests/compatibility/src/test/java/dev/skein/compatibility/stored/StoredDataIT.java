@@ -60,6 +60,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Nodes of this build open the data directories of every release, and return what that release returned. */
 class StoredDataIT {
     private static final Path LAST_RELEASE = Path.of("fixtures", "format-8-17151afb.zip");
+    private static final Set<Path> EARLIER_RELEASES = Set.of(
+            Path.of("fixtures", "format-1.zip"),
+            Path.of("fixtures", "format-6-c790b26f.zip"),
+            Path.of("fixtures", "format-7-2b80de5f.zip"));
 
     @TempDir
     Path directory;
@@ -74,8 +78,13 @@ class StoredDataIT {
         }
     }
 
-    static Stream<Path> earlierFormats() throws IOException {
-        return fixtures().stream().filter(fixture -> !fixture.equals(LAST_RELEASE));
+    static Stream<Path> earlierReleases() throws IOException {
+        return fixtures().stream().filter(EARLIER_RELEASES::contains);
+    }
+
+    static Stream<Path> otherFormats() throws IOException {
+        return fixtures().stream()
+                .filter(fixture -> !fixture.equals(LAST_RELEASE) && !EARLIER_RELEASES.contains(fixture));
     }
 
     @Test
@@ -84,7 +93,15 @@ class StoredDataIT {
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("earlierFormats")
+    @MethodSource("otherFormats")
+    @Tag("slow")
+    @Tag("long")
+    void keepsEverythingOfTheOtherFormats(Path archive) throws IOException {
+        keepsEverythingThroughUpgradeRestartAndRebuild(archive);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("earlierReleases")
     @Tag("slow")
     void keepsEverythingThroughUpgradeRestartAndRebuild(Path archive) throws IOException {
         Fixture fixture = Fixture.unpack(archive, directory);
