@@ -1,5 +1,6 @@
 package dev.skein.cli.transfer;
 
+import java.util.HexFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -56,8 +57,8 @@ final class ImportedSoFar {
         return serials.get(hash(source));
     }
 
-    void add(String source, long serial) {
-        serials.put(hash(source), serial);
+    void add(String messageId, long serial) {
+        serials.put(messageId.substring(0, HASH_DIGITS), serial);
         messages++;
     }
 
@@ -85,6 +86,6 @@ final class ImportedSoFar {
     }
 
     private static String hash(String source) {
-        return Hashing.sha256().hashString(source, UTF_8).toString().substring(0, HASH_DIGITS);
+        return HexFormat.of().formatHex(Hashing.sha256().hashString(source, UTF_8).asBytes(), 0, HASH_DIGITS / 2);
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.cli.transfer;
 
+import com.google.common.base.CharMatcher;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -37,7 +38,8 @@ sealed interface Line {
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
-    Pattern LONE_SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}]");
+    CharMatcher SURROGATE = CharMatcher.inRange(Character.MIN_SURROGATE, Character.MAX_SURROGATE);
+Pattern LONE_SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}]");
 
     /** The name without a namespace. */
     String room();
@@ -121,9 +123,8 @@ sealed interface Line {
 
     /** As JSON. Half a surrogate pair, which a cut emoji leaves, is escaped, because UTF-8 cannot hold it. */
     static String text(@Nullable Object value) {
-        return LONE_SURROGATE
-                .matcher(JSON.writeValueAsString(value))
-                .replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
+        String json = JSON.writeValueAsString(value);
+        return SURROGATE.matchesNoneOf(json) ? json : LONE_SURROGATE.matcher(json).replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
     }
 
     static <T> List<T> orEmpty(@Nullable List<T> list) {

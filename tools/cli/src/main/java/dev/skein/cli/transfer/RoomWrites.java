@@ -1,5 +1,6 @@
 package dev.skein.cli.transfer;
 
+import java.util.concurrent.Semaphore;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
@@ -26,7 +27,10 @@ import java.util.function.Supplier;
 final class RoomWrites {
 
     private static final int BATCH_BYTES_MAX = 256 << 10;
-    private static final int CHANGES_IN_FLIGHT_MAX = 128;
+    private static final int CHANGES_IN_FLIGHT_MAX = 256;
+
+    /** For all rooms together. Nodes that have just started would not answer more within the timeout. */
+    private static final Semaphore IN_FLIGHT = new Semaphore(CHANGES_IN_FLIGHT_MAX);
 
     /** These concern one line. Any other refusal ends the import. */
     private static final Set<Reason> OF_LINE = Set.of(
@@ -63,11 +67,17 @@ final class RoomWrites {
         }
         try {
             OutgoingMessage message = change.get().withMessageId(stored.messageId(what));
-            changes.add(new Sent(what, dryRun ? new CompletableFuture<>() : client.publish(channel, message)));
+            changes.add(new Sent(what, dryRun ? new CompletableFuture<>() : send(message)));
         } catch (IllegalArgumentException invalid) {
             report.skip(channel + " " + what, String.valueOf(invalid.getMessage()));
         }
         settle(CHANGES_IN_FLIGHT_MAX);
+    }
+
+    private CompletableFuture<Receipt> send(OutgoingMessage change) {
+        CompletableFuture<Receipt> receipt = client.publish(channel, change);
+        IN_FLIGHT.acquireUninterruptibly();
+        return receipt.whenComplete((_, _) -> IN_FLIGHT.release());
     }
 
     /** Waits until at most so many changes are unanswered. False if one was refused. */
@@ -107,7 +117,10 @@ final class RoomWrites {
                 if (!publish(batch)) {
                     continue;
                 }
-                serials.forEach((id, serial) -> stored.add(sourceOf(id), serial));
+                long serial = stored.lastSerial - batch.size();
+                for (OutgoingMessage message : batch) {
+                    stored.add(message.messageId().orElseThrow(), ++serial);
+                }
                 report.imported(batch.size());
                 next += batch.size();
                 size = Math.min(Limits.MESSAGES_PER_PUBLISH_MAX, 2 * size);
