@@ -26,6 +26,7 @@
     <module>region-router</module>
     <module>server</module>
     <module>client-java</module>
+    <module>tools/backend</module>
     <module>tools/backup</module>
     <module>tools/cli</module>
     <module>tools/local-cluster</module>
@@ -56,6 +57,7 @@
     <zstd.version>1.6.0-3</zstd.version>
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.3.1</jackson.version>
     <!-- Shaded: brings nothing with it as long as Tink isn't asked for; Ed25519 is the JDK's. -->
@@ -131,6 +133,7 @@
       <dependency><groupId>dev.skein</groupId><artifactId>skein-region-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.skein</groupId><artifactId>skein-backend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId><version>${project.version}</version></dependency>
       <dependency>
@@ -203,6 +206,13 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-bom</artifactId>
         <version>${metrics.version}</version>
@@ -244,12 +254,12 @@
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version></dependency>
 
-      <!-- A client of the edge in tests. -->
       <dependency>
         <groupId>com.standardwebhooks</groupId>
         <artifactId>standardwebhooks</artifactId>
         <version>${standardwebhooks.version}</version>
       </dependency>
+      <!-- A client of the edge in tests. -->
       <dependency>
         <groupId>io.github.centrifugal</groupId>
         <artifactId>centrifuge-java</artifactId>
@@ -294,6 +304,24 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <executions>
+            <execution>
+              <goals><goal>jar</goal></goals>
+              <configuration>
+                <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+                <doclint>all,-missing</doclint>
+                <detectOfflineLinks>false</detectOfflineLinks>
+                <legacyMode>true</legacyMode>
+                <quiet>true</quiet>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>

@@ -31,6 +31,8 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- For its Javadoc, and for the rules of ArchitectureTest. -->
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-backend</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -19,6 +19,7 @@
 
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-backend</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>

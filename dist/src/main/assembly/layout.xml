@@ -51,6 +51,17 @@
       <includes><include>*.tgz</include></includes>
       <fileMode>0644</fileMode>
     </fileSet>
+    <!-- Missing if the build skips Javadoc. -->
+    <fileSet>
+      <directory>../client-java/target/reports/apidocs</directory>
+      <outputDirectory>share/javadoc/client</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../tools/backend/target/reports/apidocs</directory>
+      <outputDirectory>share/javadoc/backend</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
     <fileSet>
       <directory>../proto/src/main/proto</directory>
       <outputDirectory>share/proto</outputDirectory>

@@ -28,6 +28,7 @@ class ManualTest {
     private static final Pattern CLASS = Pattern.compile("^class ", Pattern.MULTILINE);
 
     private static final String IMPORTS = """
+            import dev.skein.backend.*;
             import dev.skein.backup.*;
             import dev.skein.backup.model.*;
             import static org.junit.jupiter.api.Assertions.*;
