@@ -2,10 +2,10 @@
 openapi: 3.1.0
 info:
   title: Skein HTTP API
-  description: The server API, the feeds and the client transports of a gateway. The
-    server API exists only on nodes with `node.access`. Responses leave out most fields
-    that are zero, false or empty, and later releases may add fields. The console
-    and the metrics port are not described.
+  description: The server API, the admin API, the feeds and the client transports
+    of a gateway. Both APIs exist only on nodes with `node.access`. Responses leave
+    out most fields that are zero, false or empty, and later releases may add fields.
+    The console and the metrics port are not described.
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -32,6 +32,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -67,6 +68,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -99,6 +101,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -129,6 +132,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -159,6 +163,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -190,6 +195,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -221,6 +227,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -251,6 +258,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -281,6 +289,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -311,6 +320,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -341,6 +351,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -371,6 +382,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -401,6 +413,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -430,6 +443,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -459,6 +473,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -489,6 +504,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -519,6 +535,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -549,6 +566,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -578,6 +596,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -607,6 +626,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -635,6 +655,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -667,6 +688,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -696,6 +718,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -725,6 +748,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -754,6 +778,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ErrorMode'
       requestBody:
+        required: true
         content:
           application/json:
             schema:
@@ -976,7 +1001,7 @@ paths:
     get:
       operationId: websocket
       summary: Open a session over a WebSocket
-      description: Frames hold the `Command` and `Reply` messages of skein/edge/v1/edge.proto.
+      description: Frames hold messages of the schemas `Command` and `Reply`.
       security: []
       parameters:
       - name: format
@@ -998,7 +1023,7 @@ paths:
     post:
       operationId: http_stream
       summary: Open a session over a streamed response; later commands go to /emulation
-      description: Frames hold the `Command` and `Reply` messages of skein/edge/v1/edge.proto.
+      description: Frames hold messages of the schemas `Command` and `Reply`.
       security: []
       requestBody:
         content:
@@ -1024,7 +1049,7 @@ paths:
       operationId: http_poll
       summary: Open a session that is served by long polling; later commands go to
         /emulation
-      description: Frames hold the `Command` and `Reply` messages of skein/edge/v1/edge.proto.
+      description: Frames hold messages of the schemas `Command` and `Reply`.
       security: []
       requestBody:
         content:
@@ -1069,7 +1094,7 @@ paths:
     get:
       operationId: sse
       summary: Open a session over server-sent events; later commands go to /emulation
-      description: Frames hold the `Command` and `Reply` messages of skein/edge/v1/edge.proto.
+      description: Frames hold messages of the schemas `Command` and `Reply`.
       security: []
       parameters:
       - name: cf_connect
@@ -1212,6 +1237,563 @@ paths:
           $ref: '#/components/responses/Refused'
         '503':
           $ref: '#/components/responses/Unavailable'
+  /api/admin/create_namespace:
+    post:
+      operationId: create_namespace
+      summary: Create namespace
+      description: ''
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminCreateNamespaceRequest'
+            example:
+              spec:
+                name: acme
+                shards: 1
+                changes: true
+                quota:
+                  stored_bytes: 1073741824
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminNamespace'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/alter_namespace:
+    post:
+      operationId: alter_namespace
+      summary: Alter namespace
+      description: ''
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminAlterNamespaceRequest'
+            example:
+              name: acme
+              preset: PRESET_CHAT
+              quota:
+                writes_per_second: 200
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminNamespace'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/list_namespaces:
+    post:
+      operationId: list_namespaces
+      summary: List namespaces
+      description: ''
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminListNamespacesRequest'
+            example:
+              name: acme
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminListNamespacesResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/get_usage:
+    post:
+      operationId: get_usage
+      summary: Get usage
+      description: What namespaces store and use now, and how many messages they have
+        had.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminGetUsageRequest'
+            example:
+              namespace: acme
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminGetUsageResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/create_key:
+    post:
+      operationId: create_key
+      summary: Create key
+      description: Makes an API key. Its secret is in the answer and nowhere else,
+        ever.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminCreateKeyRequest'
+            example:
+              key:
+                label: acme
+                capabilities:
+                - channels: acme:*
+                  permissions:
+                  - PERMISSION_ADMIN
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminCreateKeyResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/list_keys:
+    post:
+      operationId: list_keys
+      summary: List keys
+      description: All keys, without their secrets, and what tokens are revoked.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminListKeysRequest'
+            example:
+              namespace: acme
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminListKeysResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/create_group:
+    post:
+      operationId: create_group
+      summary: Create group
+      description: Creates a group, which needs a leader in every shard if it starts
+        at the latest message. Refused with ALREADY_EXISTS if the name is taken.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminCreateGroupRequest'
+            example:
+              spec:
+                name: acme.push
+                channels: acme:*
+                webhook:
+                  url: https://push.example.com/
+              paused: true
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminConsumerGroup'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/list_groups:
+    post:
+      operationId: list_groups
+      summary: List groups
+      description: All groups, by name.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminListGroupsRequest'
+            example:
+              namespace: acme
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminListGroupsResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/describe_group:
+    post:
+      operationId: describe_group
+      summary: Describe group
+      description: A group with its lag and workers, as the leaders of its shards
+        report them.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminDescribeGroupRequest'
+            example:
+              name: acme.push
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminGroupDescription'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/delete_group:
+    post:
+      operationId: delete_group
+      summary: Delete group
+      description: Deletes a group and its progress. Its workers' streams end with
+        NOT_FOUND.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminDeleteGroupRequest'
+            example:
+              name: acme.push
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminDeleteGroupResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/read_audit:
+    post:
+      operationId: read_audit
+      summary: Read audit
+      description: A page of records, newest first. Needs the permission AUDIT.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminReadAuditRequest'
+            example:
+              limit: 10
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminReadAuditResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/delete_namespace:
+    post:
+      operationId: delete_namespace
+      summary: Delete namespace
+      description: Deletes a namespace and all its messages. Its name can be used
+        again.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminDeleteNamespaceRequest'
+            example:
+              name: acme
+              dry_run: true
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminDeleteNamespaceResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/pause_group:
+    post:
+      operationId: pause_group
+      summary: Pause group
+      description: Stops deliveries. Messages that are in flight can still be acknowledged.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminPauseGroupRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminConsumerGroup'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/reset_group:
+    post:
+      operationId: reset_group
+      summary: Reset group
+      description: Discards a group's progress and starts it again. All leases end;
+        workers stay connected.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminResetGroupRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminConsumerGroup'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/resume_group:
+    post:
+      operationId: resume_group
+      summary: Resume group
+      description: Continues deliveries.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminResumeGroupRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminConsumerGroup'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/retry_messages:
+    post:
+      operationId: retry_messages
+      summary: Retry messages
+      description: Delivers failing messages now, without using an attempt.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminFailingMessagesRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminFailingMessagesResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/revoke_key:
+    post:
+      operationId: revoke_key
+      summary: Revoke key
+      description: Ends a key for good, and all sessions that came with it.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminRevokeKeyRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminRevokeKeyResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/revoke_tokens:
+    post:
+      operationId: revoke_tokens
+      summary: Revoke tokens
+      description: Ends signed tokens before they expire, and all sessions that came
+        with them.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminRevokeTokensRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminRevokeTokensResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/skip_message:
+    post:
+      operationId: skip_message
+      summary: Skip message
+      description: 'Gives up on one failing message: it becomes a dead letter, or
+        without a dead-letter channel counts as done. Refused with NOT_FOUND unless
+        the message is failing.'
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminFailingMessagesRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminFailingMessagesResponse'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/update_group:
+    post:
+      operationId: update_group
+      summary: Update group
+      description: Changes the named settings, and keeps the others and the progress.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminUpdateGroupRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminConsumerGroup'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
+  /api/admin/update_webhook:
+    post:
+      operationId: update_webhook
+      summary: Update webhook
+      description: Changes the settings of a webhook, and keeps its progress.
+      tags:
+      - admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AdminUpdateWebhookRequest'
+      responses:
+        '200':
+          description: The result.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AdminConsumerGroup'
+        4XX:
+          $ref: '#/components/responses/AdminFailed'
+        5XX:
+          $ref: '#/components/responses/AdminFailed'
 components:
   securitySchemes:
     apiKey:
@@ -1268,7 +1850,34 @@ components:
         application/json:
           schema:
             $ref: '#/components/schemas/Error'
+    AdminFailed:
+      description: The request has failed. After 503 or 504 it may have taken effect.
+      content:
+        text/plain:
+          schema:
+            type: string
+        application/json:
+          schema:
+            type: object
+            required:
+            - reason
+            - message
+            properties:
+              reason:
+                type: string
+                examples:
+                - PERMISSION_DENIED
+                - ALREADY_EXISTS
+                - QUOTA_EXCEEDED
+              message:
+                type: string
   schemas:
+    Int64:
+      description: A 64-bit integer. A response has it as a string, and a request
+        as either.
+      type:
+      - string
+      - integer
     Empty:
       type: object
       properties: {}
@@ -1520,14 +2129,27 @@ components:
           minimum: 0
           description: Imports the message with this time, in milliseconds since 1970.
             Needs the permission `import`. Readers get the tag skein-edge-imported.
+      required:
+      - channel
     ApiChange:
       type: object
-      description: See skein.client.v1.Change. Subscribers get it as the tags skein-edge-change,
-        skein-edge-target and skein-edge-reaction. A moderator's removal of a reaction
-        for all users also has skein-edge-moderator.
+      description: What a message does to an earlier one of its channel. A change
+        is the only message of its section, and has no key or time to live. If it
+        would change nothing, it is not stored and gets the earlier change's receipt
+        as a duplicate. Subscribers get it as the tags skein-edge-change, skein-edge-target
+        and skein-edge-reaction. A moderator's removal of a reaction for all users
+        also has skein-edge-moderator.
       properties:
         kind:
           type: string
+          enum:
+          - edit
+          - append
+          - delete
+          - react
+          - unreact
+          - read
+          - room
           description: edit, append, delete, react, unreact, read or room.
         target:
           type: integer
@@ -1536,52 +2158,102 @@ components:
           description: The offset of the original message.
         reaction:
           type: string
+          description: 'With REACT and UNREACT: any text of 1 to 64 bytes, such as
+            an emoji.'
         expected_version:
           type: integer
           format: int64
           minimum: 0
+          description: 'With EDIT, APPEND and DELETE: refuse with VERSION_CONFLICT
+            unless the message has this version. 0: any.'
         moderator:
           type: boolean
+          description: 'With EDIT, APPEND and DELETE: the message may be another author''s.
+            With UNREACT: remove the reaction for all users. Needs the permission
+            `delete`.'
         epoch:
           type: string
+          description: 'The epoch in which the target was seen, since a restore or
+            a forced recovery may reuse serials. 0: any.'
         room:
           $ref: '#/components/schemas/ApiRoomChange'
           description: With the kind `room`, which has no target.
+      required:
+      - kind
     ApiRoomChange:
       type: object
-      description: See skein.client.v1.RoomChange. A subscriber gets it as the data
-        of a publication with skein-edge-change `room`.
+      description: Needs a namespace with `rooms.participants`. If it would change
+        nothing, it is not stored, and its receipt is a duplicate with the room's
+        last serial. A subscriber gets it as the data of a publication with skein-edge-change
+        `room`.
       properties:
         action:
           type: string
+          enum:
+          - create
+          - open_direct
+          - update
+          - add
+          - join
+          - leave
+          - remove
+          - set_role
+          - mute
+          - ban
+          - unban
+          - mark_unread
+          - forget
+          - delete
+          - hand_over
+          - prefer
+          - pin
+          - unpin
           description: create, open_direct, update, delete, add, join, leave, remove,
             set_role, hand_over, mute, ban, unban, pin, unpin, mark_unread, prefer
             or forget.
         user:
           type: string
+          description: Whom it concerns, 1 to 256 bytes. Not with an action on the
+            room itself, or one that concerns its author.
         role:
           type: string
+          enum:
+          - member
+          - moderator
+          - owner
           description: member, moderator or owner.
         mute_ms:
           type: integer
           format: int64
           minimum: 0
+          description: 'With MUTE: for how many milliseconds, at most a year. 0 ends
+            a mute.'
         open:
           type: boolean
+          description: 'With CREATE and UPDATE: any user may join. A new room is private
+            unless this is set.'
         hide_history:
           type: boolean
+          description: 'With CREATE and UPDATE: users who join from now on see only
+            what follows.'
         description:
           description: Any JSON value; {} for one without content.
         slow_mode_ms:
           type: integer
           format: int64
           minimum: 0
+          description: 'With CREATE and UPDATE: the least time between two messages
+            of a member, at most 6 hours. 0: none.'
         moderators_only:
           type: boolean
+          description: 'With CREATE and UPDATE: members may read and react, but send
+            no text.'
         expected_version:
           type: integer
           format: int64
           minimum: 0
+          description: 'With UPDATE: refuse with VERSION_CONFLICT unless the room
+            has this version. 0: any.'
         message:
           type: integer
           format: int64
@@ -1589,10 +2261,18 @@ components:
           description: The offset of the message to pin or unpin.
         stay_out:
           type: boolean
+          description: 'With LEAVE: no other user may add the author again. They can
+            still join, and a service can add them.'
         favorite:
           type: boolean
+          description: 'With PREFER: the room comes before the others in the author''s
+            list.'
         silenced:
           type: boolean
+          description: 'With PREFER: the room''s unread messages do not count towards
+            the author''s totals. Its mentions do.'
+      required:
+      - action
     ApiPublishResult:
       type: object
       properties:
@@ -1664,6 +2344,8 @@ components:
         user:
           type: string
           description: The author, in a namespace with `changes`.
+      required:
+      - channels
     ApiBroadcastResult:
       type: object
       properties:
@@ -1695,6 +2377,8 @@ components:
           $ref: '#/components/schemas/StreamPosition'
         reverse:
           type: boolean
+      required:
+      - channel
     StreamPosition:
       type: object
       description: A place in a channel's history.
@@ -1747,7 +2431,7 @@ components:
           type: integer
           format: int64
           minimum: 0
-          description: The rest is set only in folded history; see skein.client.v1.FoldedMessage.
+          description: The rest is set only in folded history.
         edited:
           type: integer
           format: int64
@@ -1816,22 +2500,27 @@ components:
           type: string
     ApiReaction:
       type: object
-      description: See skein.client.v1.ReactionTotal.
+      description: The users who have added one reaction to a message.
       properties:
         reaction:
           type: string
+          description: See Change.reaction.
         count:
           type: integer
           format: int64
           minimum: 0
+          description: How many they are, at least 1.
         own:
           type: boolean
+          description: Whether the request's user is one of them.
     ApiFoldedHistoryRequest:
       type: object
-      description: See skein.client.v1.FoldedHistoryRequest. Over gRPC, use skein.client.v1.Changes.
+      description: Which page to read. It names at most one of `before`, `after`,
+        `around`, `at_ms` and `first_unread`.
       properties:
         channel:
           type: string
+          description: '`namespace:name`, or a name in the namespace `default`.'
         limit:
           type: integer
           format: int64
@@ -1841,12 +2530,17 @@ components:
           type: integer
           format: int64
           minimum: 0
+          description: 'Only messages with a lower serial; 0: the newest.'
         local:
           type: boolean
+          description: Read the nearest replica without asking the leader. The page
+            may lack the latest messages, changes and deletions.
         includes:
           type: integer
           format: int64
           minimum: 0
+          description: 'With `local`: the leader is asked after all if the replica
+            lacks this serial, such as the caller''s last receipt.'
         user:
           type: string
           description: Only in the server API.
@@ -1879,9 +2573,11 @@ components:
         pinned:
           type: boolean
           description: Only the room's pinned messages.
+      required:
+      - channel
     ApiFoldedHistoryResult:
       type: object
-      description: See skein.client.v1.FoldedHistoryResponse.
+      description: A page of folded history.
       properties:
         publications:
           type: array
@@ -1899,10 +2595,12 @@ components:
           type: integer
           format: int64
           minimum: 0
+          description: The `before` of the next older page; 0 if there is none.
         read:
           type: integer
           format: int64
           minimum: 0
+          description: 'The user''s read marker; 0: none.'
         outlines:
           type: array
           items:
@@ -1974,17 +2672,22 @@ components:
           minimum: 0
     ApiUnreadRequest:
       type: object
-      description: See skein.client.v1.CountUnreadRequest.
+      description: Whose unread messages to count.
       properties:
         channels:
           type: array
           items:
             type: string
+          description: 1 to 1,000, of any namespaces.
         local:
           type: boolean
+          description: Read the nearest replicas without asking the leaders.
         user:
           type: string
           description: Only in the server API.
+      required:
+      - channels
+      - user
     ApiUnreadResult:
       type: object
       description: The counts, in the order of the request.
@@ -1995,20 +2698,26 @@ components:
             $ref: '#/components/schemas/ApiUnread'
     ApiUnread:
       type: object
-      description: See skein.client.v1.UnreadCount.
+      description: What a user has not read in one channel.
       properties:
         channel:
           type: string
+          description: As the request wrote it.
         read:
           type: integer
           format: int64
           minimum: 0
+          description: 'The read marker; 0: none.'
         unread:
           type: integer
           format: int64
           minimum: 0
+          description: Readable messages after the marker. Changes, replies, imports
+            and the user's own messages do not count.
         more:
           type: boolean
+          description: 'Counting stopped early: at 1,000, or at 100 in a request with
+            more than 100 channels.'
         offset:
           type: integer
           format: int64
@@ -2022,20 +2731,24 @@ components:
             fails instead.
     ApiReactionsRequest:
       type: object
-      description: See skein.client.v1.ListReactionsRequest.
+      description: Whose reactions to list.
       properties:
         channel:
           type: string
+          description: '`namespace:name`.'
         target:
           type: integer
           format: int64
           minimum: 0
+          description: The serial of the message.
         reaction:
           type: string
+          description: See Change.reaction.
         after:
           type: integer
           format: int64
           minimum: 0
+          description: 'The `next` of the previous page; 0: the first page.'
         limit:
           type: integer
           format: int64
@@ -2045,18 +2758,24 @@ components:
           type: string
           description: 'Only in the server API: read with this user''s rights in the
             room.'
+      required:
+      - channel
+      - target
+      - reaction
     ApiReactionsResult:
       type: object
-      description: See skein.client.v1.ListReactionsResponse.
+      description: A page of users, confirmed with the leader.
       properties:
         users:
           type: array
           items:
             type: string
+          description: A page may be empty and still have `next`.
         next:
           type: integer
           format: int64
           minimum: 0
+          description: 0 on the last page.
     ApiRoomRequest:
       type: object
       description: Names `channel`, or else `namespace` and `direct_with`.
@@ -2069,12 +2788,17 @@ components:
           type: string
         user:
           type: string
+      required:
+      - channel
     ApiRoomResult:
       type: object
-      description: See skein.client.v1.DescribeRoomResponse.
+      description: A room, confirmed with its leader.
       properties:
         room:
           $ref: '#/components/schemas/ApiRoom'
+          description: It has only the channel for a direct conversation that the
+            user is not in, and for a room that is closed to the user whom a service
+            has named.
         offset:
           type: integer
           format: int64
@@ -2083,58 +2807,81 @@ components:
           type: string
     ApiRoom:
       type: object
-      description: See skein.client.v1.Room.
+      description: A room as one user sees it.
       properties:
         channel:
           type: string
+          description: Full name.
         open:
           type: boolean
+          description: Any user may join.
         hide_history:
           type: boolean
+          description: Users who join see only what follows.
         direct:
           type: boolean
+          description: A conversation of two users.
         description:
-          description: Any JSON value.
+          description: 'JSON; empty: none.'
         participants:
           type: integer
           format: int64
           minimum: 0
+          description: How many there are.
         own:
           $ref: '#/components/schemas/ApiParticipant'
+          description: The request's user; unset if they are no participant.
         direct_with:
           type: string
+          description: 'In a direct conversation: the other user, unless they were
+            erased.'
         slow_mode_ms:
           type: integer
           format: int64
           minimum: 0
+          description: See RoomChange.
         moderators_only:
           type: boolean
+          description: See RoomChange.
         version:
           type: integer
           format: int64
           minimum: 0
+          description: Changes whenever a setting or the description does.
         pins:
           type: array
           items:
             type: integer
             format: int64
             minimum: 0
+          description: The serials of the pinned messages that the user may read,
+            ascending. Only DescribeRoom sets it.
         blocked:
           type: boolean
+          description: 'In a direct conversation: the other user has blocked this
+            one.'
         blocking:
           type: boolean
+          description: 'In a direct conversation: this user has blocked the other.'
         direct_users:
           type: array
           items:
             type: string
+          description: 'For a service that names no user: both users of a direct conversation,
+            even if they have left. None once one is erased.'
     ApiParticipant:
       type: object
-      description: See skein.client.v1.Participant.
+      description: A user in a room.
       properties:
         user:
           type: string
+          description: The name.
         role:
           type: string
+          enum:
+          - member
+          - moderator
+          - owner
           description: member, moderator or owner; empty for a banned user.
         joined_offset:
           type: integer
@@ -2148,6 +2895,7 @@ components:
           type: integer
           format: int64
           minimum: 0
+          description: 'Their read marker; 0: none.'
         first_offset:
           type: integer
           format: int64
@@ -2156,12 +2904,14 @@ components:
             its history when they joined.'
     ApiParticipantsRequest:
       type: object
-      description: See skein.client.v1.ListParticipantsRequest.
+      description: Which participants to list.
       properties:
         channel:
           type: string
+          description: '`namespace:name`.'
         after:
           type: string
+          description: 'The `next` of the previous page; empty: the first page.'
         limit:
           type: integer
           format: int64
@@ -2171,22 +2921,30 @@ components:
           type: integer
           format: int64
           minimum: 0
+          description: Only those who may read this serial, and whose read marker
+            has reached it.
         banned:
           type: boolean
+          description: List the banned users instead. Only for moderators and services.
         user:
           type: string
           description: 'Only in the server API: read with this user''s rights in the
             room.'
+      required:
+      - channel
     ApiParticipantsResult:
       type: object
-      description: See skein.client.v1.ListParticipantsResponse.
+      description: A page of participants, confirmed with the leader.
       properties:
         participants:
           type: array
           items:
             $ref: '#/components/schemas/ApiParticipant'
+          description: In the order of their names' bytes. With `seen` or `banned`,
+            a page may be empty and still have `next`.
         next:
           type: string
+          description: Empty on the last page.
         offset:
           type: integer
           format: int64
@@ -2195,54 +2953,78 @@ components:
           type: string
     ApiRoomsRequest:
       type: object
-      description: See skein.client.v1.ListRoomsRequest.
+      description: Whose rooms to list.
       properties:
         namespace:
           type: string
+          description: A namespace with `rooms.participants`.
         user:
           type: string
+          description: 'Empty: the caller, which must be a user. Only a service may
+            name another.'
         after:
           type: string
+          description: 'The `next` of the previous page; empty: the first page.'
         limit:
           type: integer
           format: int64
           minimum: 0
+          description: 1 to 100; 0 means 30.
         consistent:
           type: boolean
+          description: Ask each shard's leader. Otherwise the nearest replicas respond,
+            and may lack the latest changes.
+      required:
+      - user
     ApiRoomsResult:
       type: object
-      description: See skein.client.v1.ListRoomsResponse.
+      description: A page of a user's rooms.
       properties:
         rooms:
           type: array
           items:
             $ref: '#/components/schemas/ApiListedRoom'
+          description: Favorites first, then by falling `activity_ms`, and then by
+            channel.
         next:
           type: string
+          description: Empty on the last page.
         partial:
           type: boolean
+          description: A shard was unavailable, so rooms may be missing.
     ApiListedRoom:
       type: object
-      description: See skein.client.v1.ListedRoom.
+      description: A room in a user's list. If the caller may not read the room's
+        history, it has only channel, role and activity.
       properties:
         room:
           $ref: '#/components/schemas/ApiRoom'
+          description: With the user as `own`.
         activity:
           type: integer
           format: int64
           minimum: 0
         last_message:
           $ref: '#/components/schemas/ApiPublication'
+          description: The newest message that the user may read and that is no reply,
+            without reactions; unset if there is none.
         last_message_omitted:
           type: boolean
+          description: That message has more than 4 KiB, 64 appends, or 32 KiB of
+            changes, so its content is left out.
         unread:
           type: integer
           format: int64
           minimum: 0
+          description: Other users' messages after the user's read marker, and after
+            they joined. Replies and imports do not count.
         more_unread:
           type: boolean
+          description: 'Counting stopped early: at 100, or after 500 messages including
+            the user''s own.'
         marked_unread:
           type: boolean
+          description: See ROOM_ACTION_MARK_UNREAD.
         offset:
           type: integer
           format: int64
@@ -2253,84 +3035,112 @@ components:
           type: integer
           format: int64
           minimum: 0
+          description: Other users' messages and replies after the marker that mention
+            the user or everybody. It is exact up to 1,000.
         first_mention:
           type: integer
           format: int64
           minimum: 0
+          description: 'The serial of the oldest of them; 0: none.'
         first_mention_thread:
           type: integer
           format: int64
           minimum: 0
+          description: 'The thread in which that one is a reply; 0: none.'
         favorite:
           type: boolean
+          description: See RoomChange.
         silenced:
           type: boolean
+          description: See RoomChange.
     ApiDirectoryRequest:
       type: object
-      description: See skein.client.v1.ListDirectoryRequest.
+      description: Which rooms of a namespace to list.
       properties:
         namespace:
           type: string
+          description: A namespace with `rooms.participants`.
         prefix:
           type: string
+          description: Only rooms whose name, without the namespace, begins with this.
         after:
           type: string
+          description: 'The `next` of the previous page; empty: the first page.'
         limit:
           type: integer
           format: int64
           minimum: 0
+          description: 1 to 100; 0 means 30.
         all:
           type: boolean
+          description: Also private rooms and direct conversations. Only for a service
+            that names no user.
         user:
           type: string
+          description: 'Whose `own` to report. Empty: the caller''s, if it is a user.
+            Only a service may name another.'
     ApiDirectoryResult:
       type: object
-      description: See skein.client.v1.ListDirectoryResponse.
+      description: A page of a directory, confirmed with the leaders.
       properties:
         rooms:
           type: array
           items:
             $ref: '#/components/schemas/ApiRoom'
+          description: In the order of their names' bytes.
         next:
           type: string
+          description: Empty on the last page.
     ApiTotalsRequest:
       type: object
-      description: See skein.client.v1.TotalsRequest.
+      description: Whose rooms to count or to mark.
       properties:
         namespace:
           type: string
+          description: A namespace with `rooms.participants`.
         user:
           type: string
+          description: 'Empty: the caller, which must be a user. Only a service may
+            name another.'
+      required:
+      - user
     ApiTotalsResult:
       type: object
-      description: See skein.client.v1.Totals.
+      description: The sums of a user's list, confirmed with the leaders.
       properties:
         unread:
           type: integer
           format: int64
           minimum: 0
+          description: Unread messages in the rooms that are not silenced.
         mentions:
           type: integer
           format: int64
           minimum: 0
+          description: Unread mentions in all rooms.
         rooms:
           type: integer
           format: int64
           minimum: 0
+          description: Rooms that add to either, or are marked as unread.
         more_unread:
           type: boolean
+          description: A room has more unread messages than a list counts.
         partial:
           type: boolean
+          description: A shard was unavailable, so rooms may be missing.
     ApiMarkAllReadResult:
       type: object
-      description: See skein.client.v1.MarkAllReadResponse.
+      description: What one call has marked.
       properties:
         rooms:
           type: integer
           format: int64
           minimum: 0
+          description: How many rooms.
         more:
           type: boolean
+          description: Rooms are left, because a call marks at most 1,000. Call again.
     PresenceRequest:
       type: object
       description: Asks who is there.
@@ -2394,6 +3204,12 @@ components:
             from now on. Refused where the user may not recover.'
         override:
           $ref: '#/components/schemas/ApiOverride'
+        namespace:
+          type: string
+          description: 'Only sessions whose capabilities name this namespace. Default
+            for a tenant''s key: its own.'
+      required:
+      - channel
     ApiOverride:
       type: object
       description: What differs from what channels are like.
@@ -2435,6 +3251,12 @@ components:
           type: string
         session:
           type: string
+        namespace:
+          type: string
+          description: 'Only sessions whose capabilities name this namespace. Default
+            for a tenant''s key: its own.'
+      required:
+      - channel
     ApiRefreshRequest:
       type: object
       description: Changes when a user's sessions end, or what others are told of
@@ -2473,6 +3295,10 @@ components:
         disconnect:
           $ref: '#/components/schemas/Disconnect'
           description: 'Unset: 3503.'
+        namespace:
+          type: string
+          description: 'Only sessions whose capabilities name this namespace. Default
+            for a tenant''s key: its own.'
     Disconnect:
       type: object
       description: The session ends; where the transport can't say so itself.
@@ -2554,7 +3380,7 @@ components:
           description: Seconds.
     ApiDeleteRequest:
       type: object
-      description: Deletes one message. Over gRPC, use skein.admin.v1.Deletion.
+      description: Deletes one message.
       properties:
         channel:
           type: string
@@ -2573,6 +3399,9 @@ components:
           type: string
           description: At most 64 bytes. A retry with the same key publishes no second
             notice. It is refused with another offset.
+      required:
+      - channel
+      - offset
     ApiDeleteResult:
       type: object
       properties:
@@ -2590,13 +3419,14 @@ components:
       properties:
         channel:
           type: string
+      required:
+      - channel
     ApiHistoryRemoveResult:
       type: object
       properties: {}
     ApiRevokeTokensRequest:
       type: object
-      description: Revokes one token, or all that a user has so far. Over gRPC, use
-        skein.admin.v1.Admin.
+      description: Revokes one token, or all that a user has so far.
       properties:
         id:
           type: string
@@ -2609,6 +3439,10 @@ components:
         user:
           type: string
           description: Instead of `id`.
+        namespace:
+          type: string
+          description: 'Only tokens whose capabilities name this namespace. Default
+            for a tenant''s key: its own.'
     EraseUserRequest:
       type: object
       description: Whom to erase.
@@ -2619,6 +3453,11 @@ components:
         cursor:
           type: string
           description: 'From the last response; empty: begin.'
+        namespace:
+          type: string
+          description: 'Only in this namespace. Empty: in all.'
+      required:
+      - user
     EraseUserResponse:
       type: object
       description: How far the erasure of a user is.
@@ -2799,10 +3638,12 @@ components:
           type: string
     SummaryRequest:
       type: object
-      description: See skein.client.v1.SummaryOptions.
+      description: How a subscription is summarised.
       properties:
         every_change:
           type: boolean
+          description: Deliver every reaction, read marker and ephemeral message too.
+            Summaries then have no totals and no own changes.
         behind_max:
           type: integer
           format: int64
@@ -2810,6 +3651,8 @@ components:
           description: A subscription that is further behind is not recovered.
         count_viewers:
           type: boolean
+          description: Count this subscription as a viewer. With the permission `presence`,
+            it also gets `Summary.viewers`.
     UnsubscribeRequest:
       type: object
       description: Ends a subscription.
@@ -2951,7 +3794,9 @@ components:
           description: In place of everything else, after `SubscribeRequest.skein_summaries`.
     ChannelSummary:
       type: object
-      description: See skein.client.v1.Summary.
+      description: What has happened in a channel besides its messages, edits, appends
+        and deletions. Once the subscription has caught up, at most four come per
+        second, and one with `viewers` every two seconds.
       properties:
         offset:
           type: integer
@@ -2959,10 +3804,14 @@ components:
           minimum: 0
         outdated:
           type: boolean
+          description: Totals, own changes or removals may have been missed. Read
+            the messages that you hold again, from the leader; `FoldedHistoryRequest.outline`
+            does that cheaply. Every subscription gets this once it has caught up.
         removed:
           type: array
           items:
             $ref: '#/components/schemas/OffsetRange'
+          description: Messages that are gone without a DELETE change.
         totals:
           type: array
           items:
@@ -2972,6 +3821,8 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/UserChange'
+          description: The user's reactions and last read marker, from any device,
+            in order.
         totals_offset:
           type: integer
           format: int64
@@ -2980,6 +3831,8 @@ components:
           type: integer
           format: int64
           minimum: 0
+          description: The channel's subscriptions with `count_viewers`, on all nodes,
+            a few seconds ago. Such a summary has nothing else.
         expiries:
           type: array
           items:
@@ -2989,8 +3842,11 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/ApiRoomEvent'
+          description: The first 16 changes of participants since the last summary.
+            Those that concern the user are also in `own`.
         more_room_events:
           type: boolean
+          description: There were more of them.
     OffsetRange:
       type: object
       description: Inclusive.
@@ -3013,6 +3869,14 @@ components:
           minimum: 0
         kind:
           type: string
+          enum:
+          - edit
+          - append
+          - delete
+          - react
+          - unreact
+          - read
+          - room
           description: react, unreact or read.
         target:
           type: integer
@@ -3025,7 +3889,7 @@ components:
           description: With the kind `room`.
     ApiRoomEvent:
       type: object
-      description: See skein.client.v1.RoomEvent.
+      description: A room change that a summary stands in for.
       properties:
         offset:
           type: integer
@@ -3033,6 +3897,7 @@ components:
           minimum: 0
         author:
           type: string
+          description: Who sent it; empty for a service that named no user.
         room:
           $ref: '#/components/schemas/ApiRoomChange'
     Join:
@@ -3221,3 +4086,1309 @@ components:
           type: integer
           format: int64
           minimum: 0
+    AdminCreateNamespaceRequest:
+      type: object
+      properties:
+        spec:
+          $ref: '#/components/schemas/AdminNamespaceSpec'
+      required:
+      - spec
+    AdminNamespaceSpec:
+      type: object
+      description: Policy of a namespace.
+      properties:
+        name:
+          type: string
+          description: Lower-case letters, digits, '-' and '_', 1 to 64, starting
+            with a letter.
+        shards:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Fixed at creation, 1 to 1,024; 0 means 24.
+        survival_goal:
+          $ref: '#/components/schemas/AdminSurvivalGoal'
+          description: 'Unset: REGION with three or more regions, else ZONE.'
+        home_region:
+          type: string
+          description: 'Empty: the first region of the configuration.'
+        voters:
+          type: integer
+          format: int64
+          minimum: 0
+          description: '3 or 5; 0: 5 where the nodes allow it for REGION, else 3.
+            ZONE always has 3.'
+        fsync:
+          $ref: '#/components/schemas/AdminFsyncMode'
+          description: Unset means ALWAYS.
+        retention:
+          $ref: '#/components/schemas/AdminRetention'
+        dedup_window_ms:
+          $ref: '#/components/schemas/Int64'
+          description: How long a message id is remembered, in milliseconds of log
+            time; 0 means 600,000.
+        message_bytes_max:
+          $ref: '#/components/schemas/Int64'
+          description: Largest message; 0 means 262,144.
+        presence:
+          $ref: '#/components/schemas/AdminPresence'
+          description: 'Who is in its channels; unset: off.'
+        edge:
+          $ref: '#/components/schemas/AdminEdgeOptions'
+          description: 'What clients of the edge may do in its channels; unset: everything
+            that their credentials allow.'
+        payload:
+          $ref: '#/components/schemas/AdminPayloadFormat'
+          description: What every publisher must send; unset means ANY.
+        regions:
+          type: array
+          items:
+            type: string
+          description: 'Data residency: the only regions that may store the namespace.
+            Empty: all.'
+        auto_home:
+          type: boolean
+          description: Each shard's home follows its publishers, starting in home_region.
+        changes:
+          type: boolean
+          description: Messages can be edited, appended to, deleted by their authors,
+            reacted to and marked as read. Not with `latest_per_key`.
+        rooms:
+          $ref: '#/components/schemas/AdminRoomOptions'
+          description: Limits for users, and how rooms keep their state.
+        quota:
+          $ref: '#/components/schemas/AdminNamespaceQuota'
+          description: What its clients may use together.
+      required:
+      - name
+    AdminSurvivalGoal:
+      type: string
+      description: What a namespace's messages must outlive.
+      enum:
+      - SURVIVAL_GOAL_UNSPECIFIED
+      - SURVIVAL_GOAL_ZONE
+      - SURVIVAL_GOAL_REGION
+    AdminFsyncMode:
+      type: string
+      description: When an acknowledged message is on disk.
+      enum:
+      - FSYNC_MODE_UNSPECIFIED
+      - FSYNC_MODE_ALWAYS
+      - FSYNC_MODE_INTERVAL
+    AdminRetention:
+      type: object
+      description: How long messages are kept. 0 always means unlimited.
+      properties:
+        age_ms:
+          $ref: '#/components/schemas/Int64'
+          description: Age in milliseconds of log time.
+        bytes_per_channel:
+          $ref: '#/components/schemas/Int64'
+          description: Bytes of message bodies per channel.
+        messages_per_channel:
+          $ref: '#/components/schemas/Int64'
+          description: Messages per channel.
+        forget_channels_after_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'A channel that retains no message is forgotten this many milliseconds
+            of log time after its last message. Once a shard has forgotten a channel,
+            its new and forgotten channels start above every forgotten serial, not
+            at 1. 0: never.'
+        latest_per_key:
+          type: boolean
+          description: A message with a key replaces the earlier message with that
+            key in its channel.
+    AdminPresence:
+      type: object
+      description: Whether and how channels know who is in them.
+      properties:
+        enabled:
+          type: boolean
+        lease_ms:
+          $ref: '#/components/schemas/Int64'
+          description: How long members stay whose node isn't heard of, in milliseconds;
+            0 means 15,000.
+        members_max:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Members of a channel; 0 means 50,000.
+        join_leave:
+          type: boolean
+          description: Whether subscribers that ask for it are told who comes and
+            goes.
+        force_join_leave:
+          type: boolean
+          description: All subscribers that may see presence are told.
+    AdminEdgeOptions:
+      type: object
+      description: What clients of the edge may do and get in a namespace's channels.
+        It only narrows what their credentials allow; clients of other protocols and
+        applications' servers aren't concerned, unless it says so. What is unset is
+        as the first named value.
+      properties:
+        subscribe:
+          $ref: '#/components/schemas/AdminEdgeClients'
+          description: 'Who may subscribe by their own wish: ANYONE, USERS or NOBODY.
+            A channel''s token, a connection''s token and the server''s word stand
+            above it.'
+        publish:
+          $ref: '#/components/schemas/AdminEdgeClients'
+          description: 'Who may publish: ANYONE to NOBODY.'
+        presence:
+          $ref: '#/components/schemas/AdminEdgeClients'
+          description: 'Who may ask for members, and be told who comes and goes, where
+            presence is on: ANYONE to NOBODY.'
+        history:
+          $ref: '#/components/schemas/AdminEdgeClients'
+          description: 'Who may read what was published: ANYONE to NOBODY, or OFF.'
+        positioning:
+          $ref: '#/components/schemas/AdminEdgeGrant'
+          description: Whether subscriptions are told where they are. NEVER only when
+            nothing recovers.
+        recovery:
+          $ref: '#/components/schemas/AdminEdgeGrant'
+          description: Whether subscriptions may go on where they were. ALWAYS only
+            when history isn't OFF.
+        differences:
+          $ref: '#/components/schemas/AdminEdgeGrant'
+          description: 'Whether messages may be sent as differences to the one before:
+            ASKED or NEVER.'
+        payload:
+          $ref: '#/components/schemas/AdminEdgePayload'
+          description: What clients may publish.
+        user_limited:
+          type: boolean
+          description: 'Whether a channel name#u1,u2 is for the users u1 and u2 only;
+            unset: false.'
+    AdminEdgeClients:
+      type: string
+      description: Some of the edge's clients.
+      enum:
+      - EDGE_CLIENTS_UNSPECIFIED
+      - EDGE_CLIENTS_ANYONE
+      - EDGE_CLIENTS_USERS
+      - EDGE_CLIENTS_SUBSCRIBERS
+      - EDGE_CLIENTS_SUBSCRIBED_USERS
+      - EDGE_CLIENTS_NOBODY
+      - EDGE_CLIENTS_OFF
+    AdminEdgeGrant:
+      type: string
+      description: When a subscription gets something.
+      enum:
+      - EDGE_GRANT_UNSPECIFIED
+      - EDGE_GRANT_ASKED
+      - EDGE_GRANT_ALWAYS
+      - EDGE_GRANT_NEVER
+    AdminEdgePayload:
+      type: string
+      description: Payloads.
+      enum:
+      - EDGE_PAYLOAD_UNSPECIFIED
+      - EDGE_PAYLOAD_ANY
+      - EDGE_PAYLOAD_JSON
+      - EDGE_PAYLOAD_JSON_OBJECT
+    AdminPayloadFormat:
+      type: string
+      description: The payloads that a namespace accepts. Others are refused with
+        INVALID_ARGUMENT.
+      enum:
+      - PAYLOAD_FORMAT_UNSPECIFIED
+      - PAYLOAD_FORMAT_ANY
+      - PAYLOAD_FORMAT_JSON
+      - PAYLOAD_FORMAT_JSON_OBJECT
+    AdminRoomOptions:
+      type: object
+      description: What keeps the rooms of a namespace cheap, and fair among users.
+        Unset, 0 and false all mean off, unless the field says otherwise.
+      properties:
+        user_connections_max:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Connections that a user may have on one node, if their credential
+            has a permission in this namespace.
+        user_writes_per_second:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Messages and changes that a user may publish in this namespace
+            through one node. Five seconds' worth may come at once.
+        slow_mode_ms:
+          $ref: '#/components/schemas/Int64'
+          description: Least time between two messages of a user in a channel, through
+            any node. Moderators are exempt. At most 6 hours.
+        slow_mode_ms_by_channel:
+          type: object
+          additionalProperties:
+            $ref: '#/components/schemas/Int64'
+          description: Replaces `slow_mode_ms` for up to 256 channels, named without
+            the namespace.
+        marker_interval_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'Least time between two read markers of a user in a channel.
+            At most 6 hours. 0: a node takes 30 at once, and then one a second.'
+        compact_after_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'Withdrawn reactions and deletions leave the history after
+            this time, once all consumer groups are done with them. 0: one day.'
+        ephemeral_in_memory:
+          type: boolean
+          description: Ephemeral messages without a producer or condition bypass the
+            log. They are then not ordered with stored ones.
+        normalize_reactions:
+          type: boolean
+          description: Has no effect from feature level 9 on, where every emoji in
+            a reaction is stored in its fully qualified form.
+        slow_mode_resets:
+          type: array
+          items:
+            type: string
+          description: 'In a change: channels that lose their entry in `slow_mode_ms_by_channel`.'
+        participants:
+          type: boolean
+          description: Each channel is a room, which only its participants and services
+            may read and write. Fixed at creation. Needs `changes`, and a retention
+            that forgets no channels.
+    AdminNamespaceQuota:
+      type: object
+      description: Limits of a namespace as a whole. Unset and 0 mean none. Needs
+        feature level 9.
+      properties:
+        stored_bytes:
+          $ref: '#/components/schemas/Int64'
+          description: 'Bytes of retained messages. Each shard may store an equal
+            part. Reached: STORAGE_QUOTA_EXCEEDED.'
+        writes_per_second:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'Messages and changes through one node. A second''s worth may
+            come at once. Reached: QUOTA_EXCEEDED.'
+        connections:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'Connections to one node, of users whose capabilities are all
+            in this namespace. Reached: QUOTA_EXCEEDED.'
+    AdminNamespace:
+      type: object
+      description: A namespace as it is.
+      properties:
+        spec:
+          $ref: '#/components/schemas/AdminNamespaceSpec'
+        version:
+          $ref: '#/components/schemas/Int64'
+          description: Grows with every change.
+        epoch:
+          $ref: '#/components/schemas/Int64'
+          description: Epoch of its shards.
+        placements:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminShardPlacement'
+          description: Where each shard is.
+        generation:
+          $ref: '#/components/schemas/Int64'
+          description: 'Distinguishes namespaces that had the same name: how many
+            the cluster had deleted when this one was created.'
+        restoring:
+          type: boolean
+          description: The namespace is being filled from a backup. Clients can neither
+            see nor use it.
+        restore_id:
+          type: string
+          description: 'The restore that created it; empty: none did.'
+        backup_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'When its last complete backup began, in milliseconds since
+            1970. 0: one was attempted. Unset: none was.'
+        created_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'When it was created, or its restore began, in milliseconds
+            since 1970. 0: below feature level 8.'
+        access:
+          $ref: '#/components/schemas/AdminNamespaceAccess'
+          description: Unset below feature level 9.
+    AdminShardPlacement:
+      type: object
+      description: Where a shard should be.
+      properties:
+        shard:
+          type: integer
+          format: int64
+          minimum: 0
+        voters:
+          type: array
+          items:
+            type: string
+          description: Node ids; the first is the preferred leader.
+        learners:
+          type: array
+          items:
+            type: string
+        birth_voters:
+          type: array
+          items:
+            type: string
+          description: The first configuration of the shard's Raft group, written
+            node:storage_incarnation; never changes. A replica whose identity isn't
+            among them starts empty and waits until the leader adds it.
+        birth_learners:
+          type: array
+          items:
+            type: string
+        home_region:
+          type: string
+          description: 'With auto_home: the region that leads this shard. Empty: the
+            namespace''s home region.'
+        quorum_region:
+          type: string
+          description: 'With auto_home and the goal REGION: the region that holds
+            a majority of the voters together with the home region. Empty: any.'
+        move_requested:
+          type: boolean
+          description: The namespace was altered, and the balancer has not started
+            this shard's move yet.
+    AdminNamespaceAccess:
+      type: object
+      description: What access control remembers of a namespace. A restore carries
+        it over.
+      properties:
+        origin:
+          $ref: '#/components/schemas/Int64'
+          description: The epoch of the namespace, or of the first one that it descends
+            from by restores.
+        dead_letter_channels:
+          type: array
+          items:
+            type: string
+          description: The channels that consumer groups have named for their dead
+            letters, without the namespace. Users cannot use them.
+    AdminAlterNamespaceRequest:
+      type: object
+      description: Changes the fields that are set; shards can't change.
+      properties:
+        name:
+          type: string
+        survival_goal:
+          $ref: '#/components/schemas/AdminSurvivalGoal'
+        home_region:
+          type: string
+        fsync:
+          $ref: '#/components/schemas/AdminFsyncMode'
+        retention:
+          $ref: '#/components/schemas/AdminRetention'
+          description: 'Replaces all retention settings: those that are not set are
+            switched off.'
+        dedup_window_ms:
+          $ref: '#/components/schemas/Int64'
+        message_bytes_max:
+          $ref: '#/components/schemas/Int64'
+        presence:
+          $ref: '#/components/schemas/AdminPresence'
+          description: As a whole.
+        edge:
+          $ref: '#/components/schemas/AdminEdgeOptions'
+          description: Changes what is set in it; to go back to a default, name its
+            value.
+        payload:
+          $ref: '#/components/schemas/AdminPayloadFormat'
+          description: 'Applies to later publishes; stored messages are not checked.
+            Unset: unchanged.'
+        residency:
+          $ref: '#/components/schemas/AdminResidency'
+          description: 'Replaces NamespaceSpec.regions. Unset: unchanged.'
+        auto_home:
+          type: boolean
+          description: 'Unset: false if home_region is set, otherwise unchanged.'
+        retention_change:
+          $ref: '#/components/schemas/AdminRetentionChange'
+          description: Instead of `retention`.
+        presence_change:
+          $ref: '#/components/schemas/AdminPresenceChange'
+          description: Instead of `presence`.
+        enable_changes:
+          type: boolean
+          description: Enables NamespaceSpec.changes for later messages, permanently.
+        rooms:
+          $ref: '#/components/schemas/AdminRoomOptions'
+          description: Changes what is set in it. A channel whose slow mode is set
+            to the namespace's loses its own.
+        preset:
+          $ref: '#/components/schemas/AdminPreset'
+          description: Adopts the values of a preset that are stricter than the namespace's.
+            The other fields take precedence. Needs feature level 9; a node of an
+            earlier release ignores it.
+        quota:
+          $ref: '#/components/schemas/AdminNamespaceQuota'
+          description: Changes what is set in it.
+      required:
+      - name
+    AdminResidency:
+      type: object
+      description: The regions that may store a namespace.
+      properties:
+        regions:
+          type: array
+          items:
+            type: string
+          description: 'Empty: all.'
+    AdminRetentionChange:
+      type: object
+      description: Changes the fields of Retention that are set here, and keeps the
+        others.
+      properties:
+        age_ms:
+          $ref: '#/components/schemas/Int64'
+        bytes_per_channel:
+          $ref: '#/components/schemas/Int64'
+        messages_per_channel:
+          $ref: '#/components/schemas/Int64'
+        forget_channels_after_ms:
+          $ref: '#/components/schemas/Int64'
+        latest_per_key:
+          type: boolean
+    AdminPresenceChange:
+      type: object
+      description: Changes the fields of Presence that are set here, and keeps the
+        others.
+      properties:
+        enabled:
+          type: boolean
+        lease_ms:
+          $ref: '#/components/schemas/Int64'
+        members_max:
+          type: integer
+          format: int64
+          minimum: 0
+        join_leave:
+          type: boolean
+        force_join_leave:
+          type: boolean
+    AdminPreset:
+      type: string
+      description: 'Options for a kind of product: changes, JSON payloads, a message
+        size, and limits for users.'
+      enum:
+      - PRESET_UNSPECIFIED
+      - PRESET_CHAT
+      - PRESET_LIVE
+    AdminListNamespacesRequest:
+      type: object
+      properties:
+        name:
+          type: string
+          description: 'Only the namespace of this name. Empty: all.'
+    AdminListNamespacesResponse:
+      type: object
+      properties:
+        namespaces:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminNamespace'
+      required:
+      - namespaces
+    AdminGetUsageRequest:
+      type: object
+      properties:
+        namespace:
+          type: string
+          description: 'Empty: all namespaces.'
+    AdminGetUsageResponse:
+      type: object
+      properties:
+        namespaces:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminNamespaceUsage'
+          description: By name.
+        unreachable_nodes:
+          type: array
+          items:
+            type: string
+          description: Nodes that did not respond. Their connections are missing.
+      required:
+      - namespaces
+      - unreachable_nodes
+    AdminNamespaceUsage:
+      type: object
+      description: What a namespace uses.
+      properties:
+        namespace:
+          type: string
+        epoch:
+          $ref: '#/components/schemas/Int64'
+          description: Tells it from an earlier namespace of the same name.
+        stored_bytes:
+          $ref: '#/components/schemas/Int64'
+          description: Bytes of retained messages, counted once. A deleted message
+            counts until those before it in its channel are gone.
+        messages:
+          $ref: '#/components/schemas/Int64'
+          description: Messages and changes that it has ever stored. Deletion and
+            retention do not lower it.
+        connections:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Open connections of its users, on all nodes.
+        shards_not_counted:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Shards of which no replica responded. They are missing from
+            the counts.
+        quota:
+          $ref: '#/components/schemas/AdminNamespaceQuota'
+    AdminCreateKeyRequest:
+      type: object
+      properties:
+        key:
+          $ref: '#/components/schemas/AdminApiKey'
+          description: Without id and created_ms.
+      required:
+      - key
+    AdminApiKey:
+      type: object
+      description: An API key without its secret.
+      properties:
+        id:
+          type: string
+          description: 16 characters, made by the cluster; the part of the key before
+            the dot.
+        label:
+          type: string
+          description: For people, at most 128 bytes.
+        capabilities:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminCapability'
+          description: 1 to 64.
+        quota:
+          $ref: '#/components/schemas/AdminQuota'
+        created_ms:
+          $ref: '#/components/schemas/Int64'
+          description: Wall-clock milliseconds.
+        expires_ms:
+          $ref: '#/components/schemas/Int64'
+          description: '0: never.'
+      required:
+      - capabilities
+    AdminCapability:
+      type: object
+      description: Permissions on channels.
+      properties:
+        channels:
+          type: string
+          description: namespace:name, namespace:prefix* or * for every channel.
+        permissions:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminPermission'
+          description: At least one.
+        namespace_origin:
+          $ref: '#/components/schemas/Int64'
+          description: 'In an API key: the NamespaceAccess.origin of the one namespace
+            in which it applies. Set by the cluster from feature level 9 on, as soon
+            as a namespace of that name exists. Only in the control state and in backups.'
+      required:
+      - channels
+      - permissions
+    AdminPermission:
+      type: string
+      description: What a credential may allow.
+      enum:
+      - PERMISSION_UNSPECIFIED
+      - PERMISSION_PUBLISH
+      - PERMISSION_SUBSCRIBE
+      - PERMISSION_HISTORY
+      - PERMISSION_PRESENCE
+      - PERMISSION_ADMIN
+      - PERMISSION_DELETE
+      - PERMISSION_DELETE_NAMESPACE
+      - PERMISSION_BACKUP
+      - PERMISSION_RESTORE
+      - PERMISSION_RECOVER
+      - PERMISSION_AUDIT
+      - PERMISSION_IMPORT
+    AdminQuota:
+      type: object
+      description: 'What all that use a key may have together, on each node. 0: without
+        limit.'
+      properties:
+        messages_per_second:
+          $ref: '#/components/schemas/Int64'
+        bytes_per_second:
+          $ref: '#/components/schemas/Int64'
+        streams:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Sessions at once.
+    AdminCreateKeyResponse:
+      type: object
+      properties:
+        key:
+          $ref: '#/components/schemas/AdminApiKey'
+        secret:
+          type: string
+          description: The part of the key after the dot. The cluster keeps only a
+            hash of it.
+      required:
+      - key
+      - secret
+    AdminListKeysRequest:
+      type: object
+      properties:
+        page:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The next_page of the previous response, from any node. 0:
+            the first page, which alone has the API keys.'
+        namespace:
+          type: string
+          description: 'Only the keys whose capabilities are all in this namespace,
+            and its own revocations. Empty: all.'
+    AdminListKeysResponse:
+      type: object
+      properties:
+        keys:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminApiKey'
+        revocations:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminTokenRevocation'
+          description: About 1 MiB on each page, in no particular order.
+        next_page:
+          type: integer
+          format: int64
+          minimum: 0
+          description: '0: this is the last page.'
+      required:
+      - keys
+      - revocations
+      - next_page
+    AdminTokenRevocation:
+      type: object
+      description: Revoked credentials. Exactly one of token_id, subject and key_id
+        is set.
+      properties:
+        token_id:
+          type: string
+          description: The token with this `jti`.
+        subject:
+          type: string
+          description: The tokens with this `sub` that were issued (`iat`) before
+            `before_ms`.
+        before_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'Wall-clock milliseconds; 0 in a request: now. With key_id:
+            when the key was removed; 0 if that is unknown, or the cluster never had
+            it.'
+        until_ms:
+          $ref: '#/components/schemas/Int64'
+          description: When the revocation may be forgotten, because no such token
+            is valid any more; set by the cluster. Without expires_ms, it is kept
+            beyond this time while any node accepts tokens of unlimited lifetime.
+        expires_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'With token_id: the token''s `exp`, in wall-clock milliseconds.
+            The revocation then expires an hour after the token. 0: unknown.'
+        key_id:
+          type: string
+          description: A revoked API key, which a restore must not add again. Only
+            in backups.
+        erased_user:
+          type: string
+          description: 'A user whose erasure had deleted their messages at `before_ms`:
+            the first 16 bytes of the name''s SHA-256, in lower-case hexadecimal.
+            Only in backups.'
+        namespace:
+          type: string
+          description: 'With token_id or subject: only the tokens whose capabilities
+            name this namespace. Empty: all.'
+    AdminCreateGroupRequest:
+      type: object
+      properties:
+        spec:
+          $ref: '#/components/schemas/AdminGroupSpec'
+        start:
+          $ref: '#/components/schemas/AdminGroupStart'
+        paused:
+          type: boolean
+          description: The group begins paused.
+      required:
+      - spec
+    AdminGroupSpec:
+      type: object
+      description: The settings of a group. In a response, all defaults are filled
+        in.
+      properties:
+        name:
+          type: string
+          description: 'Unique in the cluster: 1 to 64 ASCII letters, digits, `.`,
+            `_` and `-`, beginning with a letter or a digit.'
+        channels:
+          type: string
+          description: '`namespace:name`, `namespace:prefix*` or `namespace:*`. Without
+            a colon, the namespace is `default`.'
+        unordered:
+          type: boolean
+          description: Messages of one channel may be with several workers at once,
+            and a failing message blocks no other.
+        lease_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'How long a worker may hold a message without extending its
+            lease, in milliseconds: 1 second to 1 hour. 0: 30,000, or twice a webhook''s
+            timeout if that is more.'
+        attempts_max:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'Deliveries of a message before it goes to the dead-letter
+            channel: 1 to 1,000. 0: 5, or 20 for a webhook. Without such a channel
+            it must be 0, and a message is delivered until it is acknowledged. Deliveries
+            that were interrupted by a lost worker or an expired lease count only
+            once the message has been retried apart.'
+        backoff_min_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The delay before the second delivery, in milliseconds. It
+            doubles with each further one. 0: 1,000, or `backoff_max_ms` if that is
+            less.'
+        backoff_max_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The longest such delay, in milliseconds, at most 1 day. 0:
+            60,000, or 1 hour for a webhook, or `backoff_min_ms` if that is more.'
+        dead_letter_channel:
+          type: string
+          description: 'Where messages go after their last attempt. `channels` must
+            not match it. Empty: none.'
+        webhook:
+          $ref: '#/components/schemas/AdminWebhookSpec'
+          description: 'Set: the cluster consumes the group and sends its messages
+            to a URL, and no worker can join.'
+      required:
+      - name
+      - channels
+    AdminWebhookSpec:
+      type: object
+      description: An HTTP endpoint that receives a group's messages in batches, signed
+        as the Standard Webhooks specification says.
+      properties:
+        url:
+          type: string
+          description: An http or https URL without user information. It must match
+            an entry of node.webhooks.allow.
+        secret:
+          type: string
+          description: 'The signing key: "whsec_" and 24 to 64 bytes in base64. Empty
+            in a request: the server generates one. Only the response to the request
+            that sets it contains it.'
+        batch_messages_max:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The most messages in one request, up to 1,000. 0: 100.'
+        timeout_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The time limit of one request, from 100 ms to 2 minutes. 0:
+            15 seconds.'
+        concurrency:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'The most requests that each node has in progress, up to 64.
+            0: 4.'
+        previous_secret:
+          type: string
+          description: The key that the last change of `secret` replaced. Ignored
+            in requests, and in no response.
+        previous_secret_expires_ms:
+          $ref: '#/components/schemas/Int64'
+          description: Until this time, in milliseconds since 1970, requests are also
+            signed with the previous key. Ignored in requests.
+    AdminGroupStart:
+      type: object
+      description: The first message that a group delivers.
+      properties:
+        latest:
+          type: boolean
+          description: The next message to be published.
+        earliest:
+          type: boolean
+          description: The oldest retained message.
+        since_ms:
+          $ref: '#/components/schemas/Int64'
+          description: The first message whose time is not before this, in milliseconds
+            since 1970. It must not be in the future.
+        after_indexes:
+          type: array
+          items:
+            $ref: '#/components/schemas/Int64'
+          description: 'Internal: with `latest`, for each of the group''s shards the
+            Raft index after which it starts. Ignored in a request, and empty in a
+            response.'
+        after_epochs:
+          type: array
+          items:
+            $ref: '#/components/schemas/Int64'
+          description: 'Internal: the epoch of each of those indexes. From feature
+            level 7 on.'
+    AdminConsumerGroup:
+      type: object
+      description: A group as the control group stores it.
+      properties:
+        spec:
+          $ref: '#/components/schemas/AdminGroupSpec'
+        id:
+          $ref: '#/components/schemas/Int64'
+          description: Never used again, also not for a group of the same name. A
+            later group has a higher id.
+        generation:
+          $ref: '#/components/schemas/Int64'
+          description: Identifies the progress since the creation or the last reset.
+            It equals `id` at first, and each reset raises it above every earlier
+            id and generation of the cluster.
+        start:
+          $ref: '#/components/schemas/AdminGroupStart'
+          description: Where this generation starts.
+        paused:
+          type: boolean
+        created_ms:
+          $ref: '#/components/schemas/Int64'
+          description: When the group was created, and when this generation began,
+            in milliseconds since 1970.
+        started_ms:
+          $ref: '#/components/schemas/Int64'
+        namespace:
+          type: string
+          description: The namespace of `spec.channels`. Deleting it deletes the group.
+    AdminListGroupsRequest:
+      type: object
+      properties:
+        with_lag:
+          type: boolean
+          description: Also ask the leaders of the shards how far each group is behind.
+        namespace:
+          type: string
+          description: 'Only the groups whose channels are in this namespace. Empty:
+            all.'
+    AdminListGroupsResponse:
+      type: object
+      properties:
+        groups:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminGroupDescription'
+          description: Without `shards`, `workers` and `failing`. `total` and `worker_count`
+            are set only if the request asks for the lag.
+      required:
+      - groups
+    AdminGroupDescription:
+      type: object
+      properties:
+        group:
+          $ref: '#/components/schemas/AdminConsumerGroup'
+        total:
+          $ref: '#/components/schemas/AdminGroupLag'
+          description: The sum over the shards that have answered; `lag_ms` is their
+            maximum.
+        shards:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminGroupShard'
+          description: Every shard that can hold a matching channel, in ascending
+            order.
+        workers:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminGroupWorker'
+          description: By name; at most 1,000.
+        worker_count:
+          type: integer
+          format: int64
+          minimum: 0
+          description: All connected workers.
+        shards_unavailable:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Shards whose leader has not answered.
+        failing:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminFailingMessage'
+          description: At most 100 of the messages that `total.retrying` counts, those
+            with the most attempts first.
+    AdminGroupLag:
+      type: object
+      description: How far a group is behind.
+      properties:
+        messages:
+          $ref: '#/components/schemas/Int64'
+          description: Matching messages that are not acknowledged, including those
+            in flight.
+        lag_ms:
+          $ref: '#/components/schemas/Int64'
+          description: The age of the oldest of them, in milliseconds; 0 if there
+            is none.
+        in_flight:
+          $ref: '#/components/schemas/Int64'
+          description: Messages that workers hold.
+        retrying:
+          $ref: '#/components/schemas/Int64'
+          description: Messages that wait for another attempt.
+        estimated:
+          type: boolean
+          description: '`messages` is not exact, because a leader has not finished
+            counting or has not answered.'
+        dead_letters:
+          $ref: '#/components/schemas/Int64'
+          description: Messages that have gone to the dead-letter channel since the
+            creation or the last reset.
+        lost:
+          $ref: '#/components/schemas/Int64'
+          description: Messages that retention removed before they were acknowledged,
+            since the creation or the last reset.
+    AdminGroupShard:
+      type: object
+      description: A group in one shard.
+      properties:
+        shard:
+          type: integer
+          format: int64
+          minimum: 0
+        leader:
+          type: string
+          description: The node that has answered.
+        lag:
+          $ref: '#/components/schemas/AdminGroupLag'
+        problem:
+          type: string
+          description: Why there is no answer; empty if there is one.
+    AdminGroupWorker:
+      type: object
+      description: A connected worker.
+      properties:
+        name:
+          type: string
+          description: As it has named itself.
+        node:
+          type: string
+          description: The node that serves its stream.
+        in_flight:
+          $ref: '#/components/schemas/Int64'
+          description: Messages that it holds.
+    AdminFailingMessage:
+      type: object
+      description: A message whose delivery has failed, and that is neither acknowledged
+        nor a dead letter yet.
+      properties:
+        channel:
+          type: string
+          description: With its namespace.
+        serial:
+          $ref: '#/components/schemas/Int64'
+        attempts:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Deliveries that have failed.
+        reason:
+          type: string
+          description: Why the last one failed; may be empty.
+        retry_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'When its next delivery is due, in milliseconds since 1970.
+            0: never, because it is becoming a dead letter.'
+        problem:
+          type: string
+          description: Why its dead letter cannot be published; otherwise empty.
+        failed_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'When the last delivery failed, in milliseconds since 1970.
+            0: the shard''s present leader does not know.'
+    AdminDescribeGroupRequest:
+      type: object
+      properties:
+        name:
+          type: string
+      required:
+      - name
+    AdminDeleteGroupRequest:
+      type: object
+      properties:
+        name:
+          type: string
+      required:
+      - name
+    AdminDeleteGroupResponse:
+      type: object
+      properties: {}
+    AdminReadAuditRequest:
+      type: object
+      description: Unset filters match every record.
+      properties:
+        since_ms:
+          $ref: '#/components/schemas/Int64'
+          description: Wall-clock milliseconds, inclusive.
+        until_ms:
+          $ref: '#/components/schemas/Int64'
+          description: Wall-clock milliseconds, exclusive.
+        actor:
+          type: string
+        action:
+          type: string
+          description: An action, or its part before the dot.
+        target:
+          type: string
+          description: A target, or the namespace of channels.
+        limit:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 1 to 500; 0 means 100.
+        page_token:
+          type: string
+          description: 'From the previous response; empty: the first page.'
+        namespace:
+          type: string
+          description: The `namespace` of the records.
+    AdminReadAuditResponse:
+      type: object
+      properties:
+        records:
+          type: array
+          items:
+            $ref: '#/components/schemas/AdminAuditRecord'
+        next_page_token:
+          type: string
+          description: 'Empty: this is the last page.'
+        unreachable_nodes:
+          type: array
+          items:
+            type: string
+          description: Nodes whose newest records may be missing, because they could
+            not be fetched. First page only.
+        dropped_through_ms:
+          $ref: '#/components/schemas/Int64'
+          description: 'Records up to this time may have been dropped to bound the
+            log. 0: none were.'
+      required:
+      - records
+      - next_page_token
+      - unreachable_nodes
+      - dropped_through_ms
+    AdminAuditRecord:
+      type: object
+      description: One admin action. It holds no payload and no secret.
+      properties:
+        id:
+          type: string
+          description: Unique in the cluster.
+        time_ms:
+          $ref: '#/components/schemas/Int64'
+          description: When it began, in wall-clock milliseconds of `node`.
+        node:
+          type: string
+          description: The node that received the request.
+        actor:
+          type: string
+          description: The holder of the credential; empty without access control.
+        address:
+          type: string
+          description: The caller's network address; empty if unknown.
+        action:
+          type: string
+          description: For example namespace.delete.
+        target:
+          type: string
+          description: The channel, namespace, node or key; empty if there is none.
+        details:
+          type: string
+          description: The arguments, for people.
+        outcome:
+          $ref: '#/components/schemas/AdminAuditOutcome'
+        result:
+          type: string
+          description: The response or the error, for people; empty until the action
+            ends.
+        namespace:
+          type: string
+          description: The tenant that the actor belongs to, or whose channel was
+            moderated; empty if there is none.
+    AdminAuditOutcome:
+      type: string
+      description: How an action ended.
+      enum:
+      - AUDIT_OUTCOME_UNSPECIFIED
+      - AUDIT_OUTCOME_UNKNOWN
+      - AUDIT_OUTCOME_SUCCEEDED
+      - AUDIT_OUTCOME_FAILED
+      - AUDIT_OUTCOME_DENIED
+    AdminDeleteNamespaceRequest:
+      type: object
+      properties:
+        name:
+          type: string
+        epoch:
+          $ref: '#/components/schemas/Int64'
+          description: 'Deletes the namespace only if it has this epoch, which makes
+            a retry safe. 0: whatever its epoch.'
+        dry_run:
+          type: boolean
+          description: Only reports what would be deleted.
+      required:
+      - name
+    AdminDeleteNamespaceResponse:
+      type: object
+      properties:
+        namespace:
+          $ref: '#/components/schemas/AdminNamespace'
+          description: The namespace as it was.
+        channels:
+          $ref: '#/components/schemas/Int64'
+          description: Channels that retain messages, and their messages. Only a dry
+            run counts them.
+        messages:
+          $ref: '#/components/schemas/Int64'
+        shards_not_counted:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Shards that are missing from the counts, or only partly counted.
+      required:
+      - channels
+      - messages
+      - shards_not_counted
+    AdminPauseGroupRequest:
+      type: object
+      properties:
+        name:
+          type: string
+      required:
+      - name
+    AdminResetGroupRequest:
+      type: object
+      properties:
+        name:
+          type: string
+        start:
+          $ref: '#/components/schemas/AdminGroupStart'
+          description: Required.
+      required:
+      - name
+    AdminResumeGroupRequest:
+      type: object
+      properties:
+        name:
+          type: string
+      required:
+      - name
+    AdminFailingMessagesRequest:
+      type: object
+      description: Selects failing messages of a group. SkipMessage needs all fields.
+      properties:
+        name:
+          type: string
+        channel:
+          type: string
+          description: 'Empty: all channels.'
+        serial:
+          $ref: '#/components/schemas/Int64'
+          description: 'Needs a channel. 0: all of its failing messages.'
+      required:
+      - name
+    AdminFailingMessagesResponse:
+      type: object
+      properties:
+        messages:
+          $ref: '#/components/schemas/Int64'
+          description: How many messages were retried or skipped.
+      required:
+      - messages
+    AdminRevokeKeyRequest:
+      type: object
+      properties:
+        id:
+          type: string
+      required:
+      - id
+    AdminRevokeKeyResponse:
+      type: object
+      properties:
+        existed:
+          type: boolean
+          description: Whether the cluster had the key, now or before an earlier revocation.
+      required:
+      - existed
+    AdminRevokeTokensRequest:
+      type: object
+      properties:
+        revocation:
+          $ref: '#/components/schemas/AdminTokenRevocation'
+          description: Without until_ms.
+      required:
+      - revocation
+    AdminRevokeTokensResponse:
+      type: object
+      properties: {}
+    AdminUpdateGroupRequest:
+      type: object
+      properties:
+        name:
+          type: string
+        update:
+          $ref: '#/components/schemas/AdminGroupUpdate'
+      required:
+      - name
+    AdminGroupUpdate:
+      type: object
+      description: New values for fields of GroupSpec. Fields that are 0 or unset
+        keep their present values.
+      properties:
+        lease_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: A connected worker keeps a longer lease until it joins again.
+        attempts_max:
+          type: integer
+          format: int64
+          minimum: 0
+        backoff_min_ms:
+          type: integer
+          format: int64
+          minimum: 0
+        backoff_max_ms:
+          type: integer
+          format: int64
+          minimum: 0
+        dead_letter_channel:
+          type: string
+          description: 'Empty: the group no longer has one, nor a limit of attempts.'
+        webhook:
+          $ref: '#/components/schemas/AdminWebhookSpec'
+          description: Only for a group that was created with a webhook.
+    AdminUpdateWebhookRequest:
+      type: object
+      properties:
+        name:
+          type: string
+        webhook:
+          $ref: '#/components/schemas/AdminWebhookSpec'
+          description: Fields that are 0 or empty keep their present values.
+      required:
+      - name

@@ -24,6 +24,7 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-backend</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-backup</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-local-cluster</artifactId></dependency>

@@ -96,12 +96,13 @@ export class SkeinApi {
 
   /**
    * Revokes a user's tokens and erases their data from every node. Each step yields its progress. It waits for a node
-   * that is down until the loop is left; pass the last cursor to resume.
+   * that is down until the loop is left; pass the last cursor to resume. With a namespace, or a tenant's key, it
+   * concerns only that namespace.
    */
-  async* eraseUser(user: string, resume?: string): AsyncGenerator<UserErasure, void> {
+  async* eraseUser(user: string, resume?: string, namespace?: string): AsyncGenerator<UserErasure, void> {
     let cursor = resume;
     do {
-      const step = await this.#retried<WireErasure>('erase_user', { user, cursor });
+      const step = await this.#retried<WireErasure>('erase_user', { user, cursor, namespace });
       const { deleted = 0, shards = 0, pending = [] } = step;
       cursor = step.cursor;
       yield { cursor, deleted, shards, pending, shardsDone: step.shards_done ?? 0, notReached: step.not_reached ?? [] };
@@ -129,9 +130,9 @@ export class SkeinApi {
     await this.#retried('revoke_tokens', { id, expire_at: expires && Math.ceil(expires.getTime() / 1_000) });
   }
 
-  /** Revokes every token that a user has so far. */
-  async revokeUser(user: string): Promise<void> {
-    await this.#retried('revoke_tokens', { user });
+  /** Revokes every token that a user has so far; with a namespace, those whose capabilities name it. */
+  async revokeUser(user: string, namespace?: string): Promise<void> {
+    await this.#retried('revoke_tokens', { user, namespace });
   }
 
   /** Calls any method once, such as `presence` or `disconnect`. `timeoutMs` overrides the option of that name. */

@@ -7,6 +7,7 @@ export type {
 } from '../room-pages.js';
 export type { DirectoryOptions, ListOptions, PageOptions, ParticipantOptions } from '../rooms.js';
 export { SkeinApi, type ApiOptions, type PublishOptions, type UserErasure } from './api.js';
+export { verifyHook, type HookRequest, type HookResponse, type HookResult } from './hooks.js';
 export type { ApiRooms } from './rooms.js';
 export { TokenSigner, type Permission, type SignerOptions } from './tokens.js';
 export { verifyWebhook, type WebhookBatch, type WebhookGap, type WebhookMessage } from './webhooks.js';

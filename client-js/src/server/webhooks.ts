@@ -39,27 +39,30 @@ export interface WebhookBatch {
 
 const SIGNED_HEADERS = ['webhook-id', 'webhook-timestamp', 'webhook-signature'];
 
-/** Returns the content of a request. Throws unless its signature is valid and at most five minutes old. */
-export function verifyWebhook(
-  secret: string,
-  headers: Headers | Record<string, string | string[] | undefined>,
-  body: string | Uint8Array,
-): WebhookBatch {
+export type RequestHeaders = Headers | Record<string, string | string[] | undefined>;
+
+/** Returns the JSON of a request. Throws unless its signature is valid and at most five minutes old. */
+export function verified(secret: string, headers: RequestHeaders, body: string | Uint8Array): unknown {
   check(typeof body === 'string' || body instanceof Uint8Array, 'body', typeof body, 'the bytes as they were received');
   const value = (name: string) => String((headers instanceof Headers ? headers.get(name) : headers[name]) ?? '');
   const text = typeof body === 'string' ? body : new TextDecoder().decode(body);
   try {
     const signed = Object.fromEntries(SIGNED_HEADERS.map((name) => [name, value(name)]));
-    const batch = (new Webhook(secret.trim()).verify(text, signed) as { data: WebhookBatch }).data;
-    for (const item of batch.messages) {
-      if (item.type === 'message' && item.change?.room) {
-        item.change.room = toRoomChange(item.change.room);
-      }
-    }
-    return batch;
+    return new Webhook(secret.trim()).verify(text, signed);
   } catch (failure) {
     throw failure instanceof WebhookVerificationError
       ? new SkeinError(ErrorCode.unauthorized, `webhook: ${failure.message}`)
       : failure;
   }
+}
+
+/** Returns the content of a request. Throws unless its signature is valid and at most five minutes old. */
+export function verifyWebhook(secret: string, headers: RequestHeaders, body: string | Uint8Array): WebhookBatch {
+  const batch = (verified(secret, headers, body) as { data: WebhookBatch }).data;
+  for (const item of batch.messages) {
+    if (item.type === 'message' && item.change?.room) {
+      item.change.room = toRoomChange(item.change.room);
+    }
+  }
+  return batch;
 }

@@ -36,6 +36,11 @@ async function post(name, request, newSignal) {
       return response;
     }
     const text = await response.text();
+    // The admin API refuses in JSON.
+    if (text.startsWith('{')) {
+      const { reason, message } = JSON.parse(text);
+      throw new Refusal(response.status, `${reason}: ${message}`);
+    }
     if (response.status !== 401) {
       throw new Refusal(response.status, text);
     }

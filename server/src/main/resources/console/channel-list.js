@@ -14,6 +14,7 @@ export class ChannelList {
   constructor(namespaces, namespace, search) {
     this.rows = new Map();
     this.version = 0;
+    this.namespaces = namespaces;
     byId('namespace').append(...namespaces.map((name) => el('option', { selected: name === namespace }, name)));
     byId('search').value = search;
     byId('namespace').onchange = () => this.show(['']);
@@ -42,7 +43,10 @@ export class ChannelList {
   update(channel, lastSerial) {
     if (this.rows.has(channel)) {
       say(this.rows.get(channel).lastChild, lastSerial.toLocaleString('en'));
+    } else if (lastSerial > 0 && this.wasEmpty === channel && this.starts) {
+      this.show(this.starts);
     }
+    this.wasEmpty = lastSerial ? null : channel;
   }
 
   // Marks the list as outdated, and makes the searches that have begun obsolete.
@@ -58,7 +62,12 @@ export class ChannelList {
   // new one waits for the previous request, and replaces those that are waiting.
   show(starts) {
     const version = this.invalidate();
-    const request = { namespace: byId('namespace').value, search: byId('search').value, after: starts.at(-1) };
+    const search = byId('search').value.trim();
+    const named = this.namespaces.find((name) => search.startsWith(`${name}:`));
+    if (named) {
+      byId('namespace').value = named;
+    }
+    const request = { namespace: byId('namespace').value, search, after: starts.at(-1) };
     this.running = (this.running ?? Promise.resolve()).then(async () => {
       let page = { channels: [], next: null, unavailableShards: [] };
       let problem = '';

@@ -1,4 +1,4 @@
-// Three minutes of a node as lines.
+// Three minutes of the cluster as lines.
 
 import { el, say, svg } from './dom.js';
 
@@ -11,6 +11,17 @@ const MARKS = [0, 0.5, 1];
 function ceiling(value) {
   const power = 10 ** Math.floor(Math.log10(value || 1));
   return [1, 2, 4, 6, 8, 10].map((step) => step * power).find((step) => step >= value) ?? power * 10;
+}
+
+// The indexes of each stretch of a line without a gap.
+function runs(line) {
+  const found = [];
+  line.forEach((value, at) => {
+    if (value !== null) {
+      (at > 0 && line[at - 1] !== null ? found.at(-1) : found[found.push([]) - 1]).push(at);
+    }
+  });
+  return found;
 }
 
 export class Chart {
@@ -55,13 +66,17 @@ export class Chart {
       svg('text', { class: 'axis', x: left, y: HEIGHT - 3 }, '3 min ago'),
       svg('text', { class: 'axis', x: width - PAD.right, y: HEIGHT - 3, 'text-anchor': 'end' }, 'now'),
     ];
-    const paths = shown.filter((line) => line.length > 1).flatMap((line, index) => {
+    const paths = shown.flatMap((line, index) => runs(line).flatMap((run) => {
       const style = this.series[index][2];
-      const d = `M${line.map((value, at) => `${x(at, line.length).toFixed(1)} ${y(value).toFixed(1)}`).join('L')}`;
-      const area = `${d}L${x(line.length - 1, line.length).toFixed(1)} ${y(0)}L${x(0, line.length).toFixed(1)} ${y(0)}Z`;
-      return [...(index === 0 ? [svg('path', { class: `area ${style}`, d: area })] : []), svg('path', { class: `line ${style}`, d })];
-    });
+      const across = (at) => x(at, line.length).toFixed(1);
+      const d = `M${run.map((at) => `${across(at)} ${y(line[at]).toFixed(1)}`).join('L')}h0`;
+      const area = `${d}V${y(0)}H${across(run[0])}Z`;
+      return [
+        ...(index === 0 ? [svg('path', { class: `area ${style}`, d: area })] : []),
+        svg('path', { class: `line ${style}`, d }),
+      ];
+    }));
     this.drawing.replaceChildren(...marks, ...times, ...paths);
-    shown.forEach((line, index) => say(this.values[index], line.length ? this.unit(line.at(-1)) : '–'));
+    shown.forEach((line, index) => say(this.values[index], Number.isFinite(line.at(-1)) ? this.unit(line.at(-1)) : '–'));
   }
 }

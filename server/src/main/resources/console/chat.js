@@ -175,10 +175,17 @@ function askForToken(why) {
     event.preventDefault();
     sessionStorage.setItem(TOKEN, byId('token').value.trim());
     byId('token').value = '';
+    byId('sign-out').hidden = false;
     byId('sign-in').close();
     connect();
   };
 }
+
+byId('sign-out').hidden = !sessionStorage.getItem(TOKEN);
+byId('sign-out').onclick = () => {
+  sessionStorage.removeItem(TOKEN);
+  location.reload();
+};
 
 byId('region').addEventListener('change', event => {
   at = Number(event.target.value);

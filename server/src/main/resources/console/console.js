@@ -2,50 +2,62 @@
 
 import { Chart } from './charts.js';
 import { askForKey, authorization } from './credential.js';
-import { byId, clock, count, el, milliseconds, rate, say } from './dom.js';
+import { byId, clock, count, duration, el, milliseconds, rate, say, update } from './dom.js';
 import { WorldMap } from './map.js';
 import { showMoves } from './moves.js';
 import { Namespaces } from './namespaces.js';
 import { NodeTable } from './nodes.js';
-import { showRegions } from './regions.js';
+import { openPage } from './page.js';
+import { consoleLink, showRegions } from './regions.js';
 import { isDevelopmentNode, showWelcome } from './welcome.js';
 
 const map = new WorldMap(byId('map'));
 const namespaces = new Namespaces(byId('namespaces'));
 const nodes = new NodeTable(byId('node-rows'));
+const STAGES = {
+  forwarded: 'reaching the shard’s leader',
+  proposed: 'waiting for a batch',
+  synced: 'the leader’s disk',
+  committed: 'the disks of a quorum',
+  applied: 'getting its serial',
+  answered: 'waiting for the publisher’s connection',
+  delivered: 'from a subscriber’s node to its connection',
+};
+const percentiles = (name) => [['99th percentile', `${name}P99Ms`, 'series-d'], ['median', `${name}P50Ms`, 'series-a']];
 const charts = [
-  new Chart(byId('cluster-charts'), 'Messages a second, all nodes', [
-    ['delivered', 'clusterDeliveredPerSecond', 'series-a'], ['published', 'clusterPublishedPerSecond', 'series-b'],
-  ], rate, 10),
-  new Chart(byId('cluster-charts'), 'Clients of all nodes', [
-    ['clients', 'clusterSessions', 'series-c'],
-  ], (value) => String(Math.round(value)), 4),
-  new Chart(byId('charts'), 'Messages a second', [
+  ['Messages a second', [
     ['delivered', 'deliveredPerSecond', 'series-a'], ['published', 'publishedPerSecond', 'series-b'],
-  ], rate, 10),
-  new Chart(byId('charts'), 'Publish to acknowledgement', [
-    ['99th percentile', 'ackP99Ms', 'series-d'], ['median', 'ackP50Ms', 'series-a'],
-  ], milliseconds, 5),
-  new Chart(byId('charts'), 'Publish to delivery', [
-    ['99th percentile', 'deliveryP99Ms', 'series-d'], ['median', 'deliveryP50Ms', 'series-a'],
-  ], milliseconds, 5),
-  new Chart(byId('charts'), 'Clients of this node', [['clients', 'sessions', 'series-c']], (value) => String(Math.round(value)), 4),
-  new Chart(byId('charts'), 'Stages of a publish, 99th percentile',
-    ['forwarded', 'proposed', 'synced', 'committed', 'applied', 'answered', 'delivered']
-      .map((stage, index) => [stage, `${stage}StageP99Ms`, `series-${'abcdefg'[index]}`]), milliseconds, 5),
-];
+  ], rate, 10],
+  ['Clients', [['clients', 'sessions', 'series-c']], (value) => String(Math.round(value)), 4],
+  ['Publish to acknowledgement', percentiles('ack'), milliseconds, 5],
+  ['Publish to delivery', percentiles('delivery'), milliseconds, 5],
+  ['Stages of a publish, 99th percentile', Object.entries(STAGES).map(([stage, meaning], index) =>
+    [`${stage} (${meaning})`, `${stage}StageP99Ms`, `series-${'abcdefg'[index]}`]), milliseconds, 5],
+].map((chart) => new Chart(byId('charts'), ...chart));
 charts.at(-1).node.classList.add('wide');
 
+// The last state, and when this page received it.
+let last = null;
+
 // ---- what is shown
+
+function nextLoss({ regions, shards, shardsLostWith }) {
+  const fatal = regions.filter(({ name, health }) => health !== 'lost' && shardsLostWith[name]).map(({ name }) => name);
+  const most = Math.max(...fatal.map((name) => shardsLostWith[name]));
+  const stopped = most === shards ? 'all shards' : `up to ${count(most, 'shard')}`;
+  return fatal.length ? `, but losing ${fatal.join(' or ')} too would stop ${stopped}` : '';
+}
 
 // The one sentence on top: mood, headline, more.
 function verdict(state) {
   const named = (health) => state.regions.filter((region) => region.health === health).map((region) => region.name).join(' and ');
-  const shards = state.namespaces.reduce((sum, namespace) => sum + namespace.shards, 0);
-  const led = state.namespaces.reduce((sum, namespace) => sum + namespace.shardsLed, 0);
+  const { shards, shardsLed: led } = state;
   const leading = led === shards ? 'every shard is led' : `${count(shards - led, 'shard')} of ${shards} without a leader`;
   if (named('lost')) {
-    return [led === shards ? 'warn' : 'bad', `${named('lost')} out of reach`, led === shards ? 'every shard is led elsewhere; messages go on' : leading];
+    const headline = `${named('lost')} out of reach`;
+    return led === shards
+      ? ['warn', `${headline}. Messages go on${nextLoss(state)}`, 'Every shard is led elsewhere.']
+      : ['bad', headline, leading];
   }
   if (led < shards) {
     return ['warn', 'Electing', leading];
@@ -54,7 +66,7 @@ function verdict(state) {
     return ['warn', `${named('draining')} draining`, leading];
   }
   if (named('degraded')) {
-    return ['warn', `Not all nodes of ${named('degraded')}  are healthy`, leading];
+    return ['warn', `Not all nodes of ${named('degraded')} are healthy`, leading];
   }
   if (isDevelopmentNode(state)) {
     return ['good', 'Skein is running', 'One node, for development. Send it a first message.'];
@@ -70,7 +82,21 @@ function showEvents(events) {
   byId('events').replaceChildren(...(entries.length ? entries : [el('li', { class: 'quiet' }, 'Nothing since this node started.')]));
 }
 
+function showAge() {
+  if (last && document.body.classList.contains('stale')) {
+    const { state, receivedMs } = last;
+    byId('verdict').className = 'verdict bad';
+    say(byId('headline'), `No contact with ${state.node}. This page is ${duration(Date.now() - receivedMs)} old`);
+    const links = state.regions.flatMap(({ nodes: all }) => all)
+      .filter((node) => node.name !== state.node && node.state === 'alive')
+      .map((node) => consoleLink(state, node)).filter(Boolean).flatMap((link) => [' ', link]);
+    update(byId('more'), [new Text(links.length ? 'Open the console of' : 'The page keeps trying.'),
+      ...links.map((part) => (part instanceof Node ? part : new Text(part)))]);
+  }
+}
+
 function show(state) {
+  last = { state, receivedMs: Date.now() };
   document.body.classList.remove('waiting', 'stale');
   const [mood, headline, more] = verdict(state);
   byId('verdict').className = `verdict ${mood}`;
@@ -125,6 +151,8 @@ async function follow() {
   return 'ended';
 }
 
+await openPage();
+setInterval(showAge, 1_000);
 for (let pause = 500; ; pause = Math.min(8_000, pause * 2)) {
   const begun = Date.now();
   try {
@@ -136,6 +164,7 @@ for (let pause = 500; ; pause = Math.min(8_000, pause * 2)) {
   }
   pause = Date.now() - begun > 10_000 ? 500 : pause;
   document.body.classList.add('stale');
+  showAge();
   say(byId('live'), 'this node doesn’t answer');
   await new Promise((done) => setTimeout(done, pause * (0.5 + Math.random() / 2)));
 }

@@ -26,7 +26,7 @@ export function askForKey(refusal) {
     const form = el('form', { id: 'sign-in-form' },
       el('h2', {}, 'Sign in'),
       el('label', { for: 'credential', class: 'quiet' },
-        'An API key (', el('code', {}, 'id.secret'), ') that may operate the cluster. It stays in this tab.'),
+        'An API key (', el('code', {}, 'id.secret'), '). You see what it allows. It stays in this tab.'),
       input,
       el('p', { id: 'refused', class: 'refused', role: 'alert' }, hasCredential() ? refusal : ''),
       el('button', { class: 'button primary' }, 'Sign in'));
@@ -48,12 +48,7 @@ export function askForKey(refusal) {
 }
 
 // Forgets the key, so that the page asks for another one.
-export function offerSignOut(nav) {
-  if (hasCredential() && !nav.querySelector('#sign-out')) {
-    const button = nav.appendChild(el('button', { id: 'sign-out', class: 'button', type: 'button' }, 'Sign out'));
-    button.onclick = () => {
-      sessionStorage.removeItem(KEY);
-      location.reload();
-    };
-  }
+export function signOut() {
+  sessionStorage.removeItem(KEY);
+  location.reload();
 }

@@ -15,7 +15,8 @@ function read(channel, before) {
 }
 
 export class FoldedHistory {
-  constructor() {
+  constructor(remove) {
+    this.remove = remove;
     this.version = 0;
     byId('folded-older').onclick = () => this.show([...this.pages, this.older]);
     byId('folded-newer').onclick = () => this.show(this.pages.slice(0, -1));
@@ -29,6 +30,11 @@ export class FoldedHistory {
     byId('raw-title').hidden = !channel;
     byId('folded-rows').replaceChildren();
     this.show([]);
+  }
+
+  // Shows the page that begins at a serial; with null, the newest.
+  seek(serial) {
+    this.show(serial ? [serial + 1] : []);
   }
 
   // Reads the page again. Calls that come during a read or the pause after it cause one more read.
@@ -76,6 +82,6 @@ export class FoldedHistory {
     byId('folded-older').disabled = !before;
     byId('folded-newer').disabled = !this.pages.length;
     const empty = el('li', { class: 'gap quiet' }, before ? 'No messages on this page.' : 'No messages.');
-    update(byId('folded-rows'), rows.length || problem ? rows.map(foldedRow) : [empty]);
+    update(byId('folded-rows'), rows.length || problem ? rows.map((row) => foldedRow(row, this.remove)) : [empty]);
   }
 }

@@ -22,12 +22,12 @@ export class GroupActions {
         this[action]({ channel, serial: Number(serial) });
       }
     };
-    byId('reset-earliest').onclick = () => this.reset({ to: 'earliest' }, 'It gets every retained message again.');
-    byId('reset-latest').onclick = () => this.reset({ to: 'latest' }, 'It skips every message that is pending now.');
+    byId('reset-earliest').onclick = () => this.reset({ earliest: true }, 'It gets every retained message again.');
+    byId('reset-latest').onclick = () => this.reset({ latest: true }, 'It skips every message that is pending now.');
     byId('reset-form').onsubmit = (event) => {
       event.preventDefault();
       const sinceMs = utcInput(byId('reset-time'));
-      this.reset({ to: 'time', sinceMs }, `It gets every message from ${utc(sinceMs)} on, and skips earlier ones.`);
+      this.reset({ since_ms: sinceMs }, `It gets every message from ${utc(sinceMs)} on, and skips earlier ones.`);
     };
   }
 
@@ -41,8 +41,8 @@ export class GroupActions {
 
   async retry(selection) {
     try {
-      const { messages } = await call('retry', { name: this.group.name, ...selection });
-      this.done(`Retrying ${count(messages, 'message')} now.`);
+      const { messages } = await call('admin/retry_messages', { name: this.group.name, ...selection });
+      this.done(`Retrying ${count(Number(messages), 'message')} now.`);
     } catch (failure) {
       report(explain(failure), 'problem');
     }
@@ -52,7 +52,7 @@ export class GroupActions {
     const { name, deadLetterChannel } = this.group;
     const fate = deadLetterChannel ? `becomes a dead letter in ${deadLetterChannel}` : 'is never delivered to it again';
     confirmAction('Skip', `Let ${name} skip #${serial}?`, `This message of ${channel} ${fate}.`, async () => {
-      await call('skip', { name, channel, serial });
+      await call('admin/skip_message', { name, channel, serial });
       this.done(`Skipped #${serial} of ${channel}.`);
     });
   }
@@ -60,7 +60,7 @@ export class GroupActions {
   reset(start, effect) {
     const { name } = this.group;
     confirmAction('Reset', `Reset ${name}?`, `${effect} Its present progress is discarded.`, async () => {
-      await call('reset', { name, ...start });
+      await call('admin/reset_group', { name, start });
       this.done('The group was reset.');
     });
   }

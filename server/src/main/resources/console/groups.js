@@ -2,9 +2,9 @@
 
 import { call, explain, sleep } from './api.js';
 import { channelLink } from './channel-list.js';
-import { offerSignOut } from './credential.js';
 import { byId, count, duration, el, say, update, utc } from './dom.js';
 import { GroupActions } from './group-actions.js';
+import { openPage } from './page.js';
 import { showText, untrusted } from './text.js';
 
 const REFRESH_MS = 2_000;
@@ -106,15 +106,17 @@ function workerRow({ name, node, inFlight }) {
     el('td', { class: 'wraps' }, untrusted(name)), el('td', {}, node), figure('in-flight', number(inFlight)));
 }
 
-function failingRow({ channel, serial, attempts, reason, problem, retryMs }) {
+function failingRow({ channel, serial, attempts, reason, problem, failedMs, retryMs }) {
   const wait = retryMs - Date.now();
   const button = (action, label, style) =>
     el('button', { class: `button small ${style}`, type: 'button', 'data-action': action }, label);
   return el('tr', { 'data-channel': channel, 'data-serial': serial },
     el('td', { class: 'wraps' }, el('a', { href: channelLink(channel, serial) }, untrusted(channel))),
-    figure('serial', String(serial)), figure('attempts', number(attempts)),
+    figure('serial', String(serial), { 'data-label': 'serial' }),
+    figure('attempts', number(attempts), { 'data-label': 'attempts' }),
+    el('td', { 'data-column': 'failed', 'data-label': 'last attempt' }, failedMs ? `failed ${utc(failedMs)}` : NONE),
     el('td', { class: 'wraps' }, untrusted(problem ? `its dead letter is not stored: ${problem}` : reason)),
-    el('td', {}, retryMs ? (wait < 1_000 ? 'now' : `in ${duration(wait)}`) : NONE),
+    el('td', { 'data-label': 'next attempt' }, retryMs ? (wait < 1_000 ? 'now' : `in ${duration(wait)}`) : NONE),
     el('td', {}, el('span', { class: 'tools' }, button('retry', 'Retry', ''), button('skip', 'Skip', 'danger'))));
 }
 
@@ -155,12 +157,13 @@ window.addEventListener('hashchange', () => reporting(async () => {
   byId('group-name').scrollIntoView({ block: 'nearest' });
 }));
 
+await openPage();
+
 // Each refresh asks the leader of every shard, so a tab that nobody sees makes none.
 for (;; await sleep(REFRESH_MS)) {
   if (!document.hidden) {
     await reporting(async () => {
       ({ groups } = await call('groups'));
-      offerSignOut(document.querySelector('nav'));
       showGroups();
       await showDetails();
     });

@@ -124,7 +124,7 @@ export class WorldMap {
 
   showRegion(state, region) {
     const shown = this.regions.get(region.name);
-    const all = state.namespaces.reduce((sum, namespace) => sum + namespace.leaders.length, 0);
+    const all = state.shards;
     shown.group.setAttribute('class', `region ${region.health} ${colourOf(state.regions, region.name)}`);
     shown.share.setAttribute('stroke-dasharray', `${all ? (TURN * region.shardsLed) / all : 0} ${TURN}`);
     say(shown.leaders, OUT.has(region.health) ? '×' : String(region.shardsLed));

@@ -35,6 +35,9 @@ export class PublishForm {
     try {
       const headers = parseHeaders(byId('headers').value);
       const message = { channel, payload: byId('payload').value, key: byId('key').value, headers };
+      if (!message.payload && !message.key && !headers.length) {
+        throw new Refusal(400, 'The message is empty.');
+      }
       const { serial } = await this.sender.send(message);
       byId('payload').value = '';
       this.report(`Published to ${channel} as #${serial}.`, 'quiet');

@@ -76,7 +76,13 @@ function message(row, attributes, tools) {
     fields(row));
 }
 
-// `actions` has `expand` and `remove`, which take the row.
+function deleteButton(label, name, action) {
+  const node = button(label, name, action);
+  node.dataset.needs = 'delete';
+  return node;
+}
+
+// `actions` has `expand`, which takes the row, and `remove`, which takes a serial.
 export function messageRow(row, actions) {
   if (row.gap) {
     return el('li', { class: 'gap quiet', 'data-gap': row.gap }, el('b', {}, serials(row)), GAPS[row.gap] ?? row.gap);
@@ -84,9 +90,13 @@ export function messageRow(row, actions) {
   return message(row, { 'data-serial': !row.ephemeral && row.serial }, !row.ephemeral && el('span', { class: 'tools' },
     [row.payload, ...row.headers].some((part) => part.truncated)
       && button('Show all', 'expand', () => actions.expand(row)),
-    button('Delete', 'delete', () => actions.remove(row))));
+    // Deleting only an edit would bring the earlier text back.
+    ['edit', 'append'].includes(row.change?.kind)
+      ? deleteButton(`Delete #${row.change.target}`, 'delete', () => actions.remove(row.change.target))
+      : deleteButton('Delete', 'delete', () => actions.remove(row.serial))));
 }
 
-export function foldedRow(row) {
-  return message(row, { 'data-folded': row.serial });
+export function foldedRow(row, remove) {
+  const tools = el('span', { class: 'tools' }, deleteButton('Delete', 'delete', () => remove(row)));
+  return message(row, { 'data-folded': row.serial }, tools);
 }

@@ -11,27 +11,37 @@ import { showText, untrusted } from './text.js';
 const ROWS_MAX = 200;
 const PAGE_MESSAGES = 50;
 const RETRY_MS = 1_000;
+// The live tail does not report that a message was removed.
+const RECHECK_MS = 3_000;
 
 export class MessageBrowser {
-  // `progressed` is told the channel and its last serial.
-  constructor(progressed) {
+  // `progressed` is told the channel and its last serial. `sought` is told the serial gone to; null: the newest.
+  constructor({ progressed, sought }) {
     this.progressed = progressed;
+    this.sought = sought;
+    this.rows = [];
     this.view = new AbortController();
     this.form = new PublishForm((channel) => channel === this.channel && !this.live && this.show(null));
-    this.actions = { expand: (row) => this.expand(row), remove: (row) => this.remove(row) };
-    byId('tail').onclick = () => (this.live ? this.pause() : this.show(null));
+    this.actions = { expand: (row) => this.expand(row), remove: (serial) => this.remove(serial) };
+    byId('tail').onclick = () => (this.live ? this.pause() : this.goTo(null));
     byId('older').onclick = () => this.show(this.oldest() - 1, [...this.newerPages, this.rows[0].serial]);
     byId('newer').onclick = () =>
       this.show(this.newerPages.at(-1) ?? this.rows[0].serial + PAGE_MESSAGES, this.newerPages.slice(0, -1));
     byId('purge').onclick = () => this.purge();
     byId('seek-form').onsubmit = (event) => {
       event.preventDefault();
-      this.show(Number(byId('seek').value));
+      this.goTo(Number(byId('seek').value));
     };
     byId('time-form').onsubmit = (event) => {
       event.preventDefault();
       this.seek(utcInput(byId('seek-time')));
     };
+    this.keepChecking();
+  }
+
+  goTo(serial) {
+    this.show(serial);
+    this.sought(serial);
   }
 
   // Shows the page whose top row is the first message at or after a time.
@@ -44,7 +54,7 @@ export class MessageBrowser {
         throw new Refusal(404, 'No message was published at or after that time.');
       }
       signal.throwIfAborted();
-      this.show(serial);
+      this.goTo(serial);
     } catch (failure) {
       if (!signal.aborted) {
         showText(byId('messages-problem'), explain(failure));
@@ -52,7 +62,9 @@ export class MessageBrowser {
     }
   }
 
-  open(channel, serial) {
+  open(channel, serial, follows) {
+    this.follows = follows;
+    this.rows = [];
     this.pause();
     byId('confirm').close();
     this.channel = channel;
@@ -63,9 +75,8 @@ export class MessageBrowser {
       byId('browser').scrollIntoView({ block: 'nearest' });
       this.form.open(channel);
       this.extent = null;
-      this.rows = [];
       this.render();
-      this.show(serial);
+      this.goTo(serial);
     }
   }
 
@@ -89,7 +100,7 @@ export class MessageBrowser {
       this.rows = rows;
       showText(byId('messages-problem'), '');
       this.render();
-      if (from === null) {
+      if (from === null && this.follows) {
         await this.follow(signal);
       }
     } catch (failure) {
@@ -151,14 +162,43 @@ export class MessageBrowser {
     }
   }
 
-  remove(row) {
-    const { serial } = row;
+  remove(serial) {
     const request = { channel: this.channel, epoch: this.extent.epoch, serial };
     const text = `Readers of ${this.channel} get a gap in its place. This cannot be undone.`;
     confirmAction('Delete', `Delete message #${serial}?`, text, async () => {
       await call('delete', request);
-      this.replace(row, { first: serial, serial, gap: 'deleted' });
+      await this.recheck();
     });
+  }
+
+  async keepChecking() {
+    for (;; await sleep(RECHECK_MS)) {
+      if (!document.hidden) {
+        // The live tail and the next page report a node that does not respond.
+        await this.recheck().catch(() => {});
+      }
+    }
+  }
+
+  // Reads the shown messages again, and turns those that are gone into gaps.
+  async recheck() {
+    const { signal } = this.view;
+    let unchecked = this.rows.filter((row) => !row.gap && !row.ephemeral);
+    while (unchecked.length) {
+      const { rows, firstSerial } = await call('messages', { channel: this.channel, from: unchecked[0].serial });
+      if (signal.aborted) {
+        return;
+      }
+      const lowest = Math.min(unchecked[0].serial, rows.at(-1)?.first ?? rows.at(-1)?.serial ?? 0);
+      for (const row of unchecked.filter(({ serial }) => serial >= lowest || serial < firstSerial)) {
+        const { serial } = row;
+        const now = rows.find((each) => (each.first ?? each.serial) <= serial && serial <= each.serial);
+        if (!now || now.gap) {
+          this.replace(row, { first: serial, serial, gap: now?.gap ?? 'removed' });
+        }
+      }
+      unchecked = unchecked.filter(({ serial }) => serial < lowest && serial >= firstSerial);
+    }
   }
 
   purge() {

@@ -1,9 +1,12 @@
-// The namespace page: the settings and the size of the namespace that the address names.
-
-import { call, explain } from './api.js';
-import { offerSignOut } from './credential.js';
-import { byId, bytes, count, duration, el, say, utc } from './dom.js';
+// The namespace page: what each namespace uses, and the settings of the one that the address names.
+import { call, explain, sleep } from './api.js';
+import { byId, bytes, count, duration, el, say, update, utc } from './dom.js';
+import { showChangeForm, showCreateForm } from './namespace-form.js';
+import { openPage } from './page.js';
 import { showText, untrusted } from './text.js';
+
+const REFRESH_MS = 10_000;
+const ROWS_MAX = 100;
 
 const number = (value) => value.toLocaleString('en');
 const onOff = (value) => (value ? 'on' : 'off');
@@ -21,8 +24,13 @@ function terms(values) {
     el('div', { 'data-term': name }, el('dt', {}, name), el('dd', {}, untrusted(String(value)))));
 }
 
-function sections({ retention, backupMs, ...settings }) {
+function sections({ retention, quota, backupMs, ...settings }) {
   return {
+    Quotas: {
+      'stored bytes': limit(quota.storedBytes, bytes),
+      'writes a second, per node': limit(quota.writesPerSecond, number),
+      'connections, per node': limit(quota.connections, number),
+    },
     Replication: {
       shards: settings.shards,
       voters: settings.voters,
@@ -51,52 +59,64 @@ function sections({ retention, backupMs, ...settings }) {
   };
 }
 
-// Adds up the channels page by page, so that a large namespace shows progress and costs nothing once it is left.
-async function measure({ name, shards }, signal) {
-  const total = { channels: 0, messages: 0, bytes: 0 };
-  let unavailable = 0;
-  for (let shard = 0; shard < shards; shard++) {
-    say(byId('counted'), `Counting shard ${shard + 1} of ${shards}`);
-    for (let after = ''; after !== null;) {
-      const page = await call('size', { namespace: name, shard, after });
-      signal.throwIfAborted();
-      Object.keys(total).forEach((key) => (total[key] += page[key]));
-      unavailable += page.available ? 0 : 1;
-      after = page.next;
-      byId('size').replaceChildren(
-        ...terms({ channels: number(total.channels), messages: number(total.messages), size: bytes(total.bytes) }));
-    }
+let usage = [];
+const link = (namespace) => `#${new URLSearchParams({ namespace })}`;
+const selected = () => new URLSearchParams(location.hash.slice(1)).get('namespace') ?? usage[0]?.namespace;
+
+function usageRow({ namespace, stored_bytes: stored, messages, connections, quota, shards_not_counted: missing }) {
+  const most = Number(quota?.stored_bytes ?? 0);
+  const figure = (label, text, tone = '') =>
+    el('td', { class: `number ${tone}`, 'data-label': label }, missing ? `at least ${text}` : text);
+  return el('tr', { 'data-namespace': namespace, 'aria-current': namespace === selected() && 'true' },
+    el('th', { scope: 'row' }, el('a', { href: link(namespace) }, namespace)),
+    figure('stored', bytes(Number(stored)) + (most ? ` of ${bytes(most)}` : ''), most && stored >= most ? 'bad' : ''),
+    figure('messages', number(Number(messages))),
+    figure('connections', number(connections)));
+}
+
+function showUsage() {
+  const matching = usage.filter(({ namespace }) => namespace.includes(byId('filter').value.trim().toLowerCase()));
+  const cut = matching.length > ROWS_MAX ? `; the first ${ROWS_MAX} are listed` : '';
+  say(byId('summary'), count(matching.length, 'namespace') + cut);
+  update(byId('usage-rows'), matching.slice(0, ROWS_MAX).map(usageRow));
+}
+
+async function readUsage() {
+  const { namespaces, unreachable_nodes: unreachable } = await call('admin/get_usage');
+  usage = namespaces;
+  showUsage();
+  showText(byId('problem'), unreachable.length ? `The connections of ${unreachable.join(', ')} are missing.` : '');
+}
+
+async function readSettings() {
+  const namespace = selected();
+  const settings = namespace && await call('namespace', { namespace });
+  if (settings && namespace === selected()) {
+    say(byId('name'), settings.name + (settings.restoring ? ' (being restored)' : ''));
+    byId('sections').replaceChildren(...Object.entries(sections(settings)).flatMap(([title, values]) => [
+      el('h2', {}, title), el('section', { class: 'card' }, el('dl', { class: 'settings' }, ...terms(values)))]));
+    showChangeForm(byId('change-form'), settings, () => refresh().then(() => byId('change').firstElementChild.focus()));
+    byId('chosen').hidden = false;
   }
-  say(byId('counted'), 'One replica’s messages, including removed ones that retention has not passed.');
-  showText(byId('problem'), unavailable ? `The size is too low: ${count(unavailable, 'shard')} did not respond.` : '');
 }
 
-async function show(signal) {
-  const { namespaces } = await call('namespaces');
-  offerSignOut(document.querySelector('nav'));
-  const namespace = new URLSearchParams(location.hash.slice(1)).get('namespace') ?? namespaces[0];
-  byId('namespace').replaceChildren(...namespaces.map((name) => el('option', { selected: name === namespace }, name)));
-  if (!namespace) {
-    say(byId('counted'), 'The cluster has no namespace.');
-    return;
+const report = (failure) => showText(byId('problem'), explain(failure));
+const refresh = () => readUsage().catch(report).then(readSettings).catch(report);
+
+await openPage();
+byId('filter').oninput = showUsage;
+showCreateForm(byId('create-form'), (name) => {
+  byId('create').open = false;
+  location.hash = link(name);
+});
+window.addEventListener('hashchange', () => {
+  byId('chosen').hidden = true;
+  refresh().then(() => byId('name').scrollIntoView({ block: 'nearest' }));
+});
+await refresh();
+for (;;) {
+  await sleep(REFRESH_MS);
+  if (!document.hidden) {
+    await readUsage().catch(report);
   }
-  const settings = await call('namespace', { namespace });
-  signal.throwIfAborted();
-  say(byId('name'), settings.name + (settings.restoring ? ' (being restored)' : ''));
-  byId('sections').replaceChildren(...Object.entries(sections(settings)).flatMap(([title, values]) => [
-    el('h2', {}, title), el('section', { class: 'card' }, el('dl', { class: 'settings' }, ...terms(values)))]));
-  await measure(settings, signal);
 }
-
-let view = new AbortController();
-
-function route() {
-  view.abort();
-  const { signal } = (view = new AbortController());
-  ['problem', 'counted', 'size', 'sections'].forEach((id) => byId(id).replaceChildren());
-  show(signal).catch((failure) => signal.aborted || showText(byId('problem'), explain(failure)));
-}
-
-byId('namespace').onchange = () => (location.hash = new URLSearchParams({ namespace: byId('namespace').value }));
-window.addEventListener('hashchange', route);
-route();

@@ -1,6 +1,6 @@
 // What each namespace promises and would survive now, and who leads its shards: one square each, in the colour of the leader's region.
 
-import { colourOf, count, el } from './dom.js';
+import { colourOf, count, el, say } from './dom.js';
 
 const GOALS = { region: 'survives a region', zone: 'survives a zone' };
 const FSYNC = { always: 'on disk before each ack', interval: 'on disk at intervals' };
@@ -52,9 +52,13 @@ export class Namespaces {
   constructor(place) {
     this.place = place;
     this.cards = new Map();
+    this.unlisted = el('p', { class: 'label' });
+    place.after(this.unlisted);
   }
 
   show(state) {
+    const rest = state.namespaceCount - state.namespaces.length;
+    say(this.unlisted, rest ? `and ${count(rest, 'more namespace')}; those in trouble are listed first` : '');
     const names = new Set(state.namespaces.map((namespace) => namespace.name));
     this.cards.forEach((card, name) => {
       if (!names.has(name)) {

@@ -10,12 +10,17 @@ function isDirect(state) {
   return state.regions.some((region) => region.nodes.some((node) => node.edge.endsWith(`:${port}`)));
 }
 
-function nodeRow(node, direct) {
+// Null if the browser cannot reach the node.
+export function consoleLink(cluster, { name, edge }) {
+  return isDirect(cluster) && edge
+    ? el('a', { href: `${location.protocol}//${edge}/console`, rel: 'noreferrer' }, name)
+    : null;
+}
+
+function nodeRow(node, cluster) {
   const state = node.state === 'alive' && node.draining ? 'draining' : node.state;
   const leaders = node.gateway ? '' : `${count(node.shardsLed, 'leader')} · `;
-  const link = direct && node.edge
-    ? el('a', { href: `${location.protocol}//${node.edge}/console`, rel: 'noreferrer' }, node.name)
-    : node.name;
+  const link = consoleLink(cluster, node) ?? node.name;
   return el('li', { class: `node ${state}`, 'data-node': node.name, title: node.trouble || `${node.name} is ${state}` },
     el('i', { class: 'dot' }),
     el('span', { class: 'node-name' }, link),
@@ -32,7 +37,7 @@ function card(state, region) {
     el('p', { class: 'figures' },
       el('b', {}, String(region.shardsLed)), ` ${region.shardsLed === 1 ? 'leader' : 'leaders'} `,
       el('b', {}, region.sessions.toLocaleString('en')), ` ${region.sessions === 1 ? 'client' : 'clients'}`),
-    el('ul', { class: 'nodes' }, ...region.nodes.map((node) => nodeRow(node, isDirect(state)))));
+    el('ul', { class: 'nodes' }, ...region.nodes.map((node) => nodeRow(node, state))));
 }
 
 export function showRegions(place, state) {

@@ -9,6 +9,7 @@ const ROLES = ['member', 'moderator', 'owner'];
 
 // The title and the consequence of each action that needs a confirmation.
 const CONFIRMED = {
+  add: ['Add', 'can then read and write'],
   remove: ['Remove', 'can no longer read or write'],
   ban: ['Ban', 'is removed, and until the ban is lifted cannot return to'],
 };
@@ -19,11 +20,11 @@ export class RoomActions {
     this.sender = new Sender('change_room');
     byId('room-form').onsubmit = (event) => {
       event.preventDefault();
-      const user = byId('room-user').value;
+      const user = byId('room-name').value;
       if (event.submitter === byId('room-ban')) {
         this.confirm('ban', user);
       } else {
-        this.run({ action: 'add', user, role: byId('room-role').value });
+        this.confirm('add', user, { role: byId('room-role').value });
       }
     };
   }
@@ -52,10 +53,10 @@ export class RoomActions {
     ];
   }
 
-  confirm(action, user) {
+  confirm(action, user, more = {}) {
     const [verb, consequence] = CONFIRMED[action];
     confirmAction(verb, `${verb} this user?`, [userName(user), ` ${consequence} ${this.channel}.`],
-      () => this.send({ action, user }));
+      () => this.send({ action, user, ...more }));
   }
 
   run(change) {
@@ -70,7 +71,7 @@ export class RoomActions {
   }
 
   report(text, style) {
-    byId('room-result').className = style;
+    byId('room-result').className = `note ${style}`;
     showText(byId('room-result'), text);
   }
 }

@@ -16,6 +16,11 @@ export class RoomPanel {
     this.actions = new RoomActions(() => this.show(this.pages));
     byId('room').ontoggle = () => this.show([]);
     byId('room-list').onchange = () => this.show([]);
+    byId('room-search').onsubmit = (event) => {
+      event.preventDefault();
+      this.show([]);
+    };
+    byId('room-user').oninput = () => byId('room-user').value || this.show([]);
     byId('room-refresh').onclick = () => this.show(this.pages);
     byId('room-next').onclick = () => this.show([...this.pages, this.next]);
     byId('room-previous').onclick = () => this.show(this.pages.slice(0, -1));
@@ -25,6 +30,7 @@ export class RoomPanel {
   open(channel) {
     this.channel = channel;
     this.actions.open(channel);
+    byId('room-user').value = '';
     byId('room').hidden = !channel;
     this.pages = [];
     this.render({ participants: [] });
@@ -35,23 +41,29 @@ export class RoomPanel {
   async show(pages) {
     const version = ++this.version;
     if (this.channel && byId('room').open) {
-      const page = await this.read(pages.at(-1)).catch((failure) => ({ participants: [], problem: explain(failure) }));
+      const page = await this.read(pages.at(-1), version)
+        .catch((failure) => ({ participants: [], problem: explain(failure) }));
       if (version === this.version) {
+        const turned = pages !== this.pages;
         this.pages = pages;
         this.render(page);
+        if (turned) {
+          byId('participant-table').scrollTop = 0;
+        }
       }
     }
   }
 
-  async read(after) {
+  async read(after, version) {
     const { channel } = this;
     const banned = byId('room-list').value === 'banned';
     const room = await call('room', { channel });
     let page = { next: after };
-    // A page of banned users may be empty and still have a next one.
+    const search = byId('room-user').value;
+    // A page of a search or of banned users may be empty and still have a next one.
     do {
-      page = await call('participants', { channel, banned, after: page.next });
-    } while (page.next && !page.participants.length);
+      page = await call('participants', { channel, banned, search, after: page.next });
+    } while (page.next && !page.participants.length && version === this.version);
     return { room, ...page };
   }
 
@@ -79,7 +91,8 @@ export class RoomPanel {
     return el('tr', { 'data-user': user },
       el('td', { class: 'wraps' }, userName(user)),
       el('td', { class: 'wraps', 'data-column': 'role' }, state),
-      ...[role && joinedSerial, read].map((serial) => el('td', { class: 'number' }, serial ? `#${serial}` : '–')),
-      el('td', {}, el('span', { class: 'tools' }, ...this.actions.controls(participant))));
+      ...Object.entries({ joined: role && joinedSerial, read }).map(([label, serial]) =>
+        el('td', { class: 'number', 'data-label': label }, serial ? `#${serial}` : '–')),
+      el('td', { 'data-needs': 'publish' }, el('span', { class: 'tools' }, ...this.actions.controls(participant))));
   }
 }

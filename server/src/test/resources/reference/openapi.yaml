@@ -4,8 +4,9 @@ openapi: 3.1.0
 info:
   title: Skein HTTP API
   description: >-
-    The server API, the feeds and the client transports of a gateway. The server API exists only on nodes with
-    `node.access`. Responses leave out most fields that are zero, false or empty, and later releases may add fields.
+    The server API, the admin API, the feeds and the client transports of a gateway. Both APIs exist only on
+    nodes with `node.access`.
+    Responses leave out most fields that are zero, false or empty, and later releases may add fields.
     The console and the metrics port are not described.
   license: {name: Apache License 2.0, identifier: Apache-2.0}
 servers:
@@ -116,6 +117,61 @@ methods:
   rpc:
     summary: Always returns error 104; exists for Centrifugo's clients
     example: {method: any}
+
+# The admin API has a path for each of AdminApi.METHODS. OpenApiIT sends these examples, in this order.
+adminExamples:
+  create_namespace: {spec: {name: acme, shards: 1, changes: true, quota: {stored_bytes: 1073741824}}}
+  alter_namespace: {name: acme, preset: PRESET_CHAT, quota: {writes_per_second: 200}}
+  list_namespaces: {name: acme}
+  get_usage: {namespace: acme}
+  create_key: {key: {label: acme, capabilities: [{channels: "acme:*", permissions: [PERMISSION_ADMIN]}]}}
+  list_keys: {namespace: acme}
+  create_group: {spec: {name: acme.push, channels: "acme:*", webhook: {url: "https://push.example.com/"}}, paused: true}
+  list_groups: {namespace: acme}
+  describe_group: {name: acme.push}
+  delete_group: {name: acme.push}
+  read_audit: {limit: 10}
+  delete_namespace: {name: acme, dry_run: true}
+
+# OpenApiIT checks that an example fails without each of these.
+required:
+  ApiPublishRequest: [channel]
+  ApiBroadcastRequest: [channels]
+  HistoryRequest: [channel]
+  ApiFoldedHistoryRequest: [channel]
+  ApiUnreadRequest: [channels, user]
+  ApiReactionsRequest: [channel, target, reaction]
+  ApiRoomRequest: [channel]
+  ApiParticipantsRequest: [channel]
+  ApiRoomsRequest: [user]
+  ApiTotalsRequest: [user]
+  ApiSubscribeRequest: [channel]
+  ApiUnsubscribeRequest: [channel]
+  ApiDeleteRequest: [channel, offset]
+  ApiHistoryRemoveRequest: [channel]
+  ApiChange: [kind]
+  ApiRoomChange: [action]
+  EraseUserRequest: [user]
+  AdminCreateNamespaceRequest: [spec]
+  AdminNamespaceSpec: [name]
+  AdminAlterNamespaceRequest: [name]
+  AdminDeleteNamespaceRequest: [name]
+  AdminCreateKeyRequest: [key]
+  AdminCreateKeyResponse: [key, secret]
+  AdminApiKey: [capabilities]
+  AdminCapability: [channels, permissions]
+  AdminRevokeKeyRequest: [id]
+  AdminRevokeTokensRequest: [revocation]
+  AdminCreateGroupRequest: [spec]
+  AdminGroupSpec: [name, channels]
+  AdminDescribeGroupRequest: [name]
+  AdminResetGroupRequest: [name]
+  AdminPauseGroupRequest: [name]
+  AdminResumeGroupRequest: [name]
+  AdminUpdateGroupRequest: [name]
+  AdminUpdateWebhookRequest: [name]
+  AdminFailingMessagesRequest: [name]
+  AdminDeleteGroupRequest: [name]
 
 paths:
   /api/batch:
@@ -232,7 +288,7 @@ paths:
     get:
       operationId: websocket
       summary: Open a session over a WebSocket
-      description: &frames Frames hold the `Command` and `Reply` messages of skein/edge/v1/edge.proto.
+      description: &frames Frames hold messages of the schemas `Command` and `Reply`.
       security: []
       parameters: [{name: format, in: query, schema: {type: string, enum: [json, protobuf], default: json}}]
       responses: &upgrade {"101": {description: The WebSocket is open.}, 4XX: *refused, "503": *unavailable}
@@ -366,7 +422,21 @@ components:
       content:
         <<: *text
         application/json: {schema: {$ref: "#/components/schemas/Error"}}
+    AdminFailed:
+      description: The request has failed. After 503 or 504 it may have taken effect.
+      content:
+        <<: *text
+        application/json:
+          schema:
+            type: object
+            required: [reason, message]
+            properties:
+              reason: {type: string, examples: [PERMISSION_DENIED, ALREADY_EXISTS, QUOTA_EXCEEDED]}
+              message: {type: string}
   schemas:
+    Int64:
+      description: A 64-bit integer. A response has it as a string, and a request as either.
+      type: [string, integer]
     Empty: {type: object, properties: {}}
     ApiCommand:
       type: object

@@ -93,6 +93,9 @@ const actions = {
     const { page, touch } = pages.get(number);
     await (touch ? page.tap(selector) : page.click(selector));
   },
+  async doubleClick(number, { selector }) {
+    await pages.get(number).page.dblclick(selector, { delay: 150 });
+  },
   // page.tap() would hold back a tap that lands on an element which appears under the finger.
   async tapAt(number, { selector, x, y }) {
     const { page } = pages.get(number);

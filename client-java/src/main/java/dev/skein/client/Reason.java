@@ -136,5 +136,7 @@ public enum Reason {
     /** The revocation is stored, but the nodes in the metadata {@code nodes} have not confirmed it. */
     REVOCATION_PENDING,
     /** The clocks of the nodes disagree, so a ban could miss the user's newest tokens; nothing took effect. */
-    CLOCK_IN_DOUBT
+    CLOCK_IN_DOUBT,
+    /** The namespace stores as many bytes as its quota allows; nothing took effect. */
+    STORAGE_QUOTA_EXCEEDED
 }

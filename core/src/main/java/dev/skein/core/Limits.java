@@ -165,10 +165,16 @@ public final class Limits {
     /** gRPC's inbound message limit between nodes and for clients: an entry and its framing. */
     public static final int GRPC_MESSAGE_BYTES_MAX = 4 << 20;
 
-    /** Namespaces of a cluster. Reached: INVALID_ARGUMENT. */
+    /** Namespaces in a configuration file, and of a cluster below feature level 9. Reached: INVALID_ARGUMENT. */
     public static final int NAMESPACES_MAX = 256;
 
-    /** API keys of a cluster: every node holds them all. Reached: INVALID_ARGUMENT. */
+    /** Bytes of a tenant's settings, keys and groups, up to which it can add more. Reached: INVALID_ARGUMENT. */
+    public static final int TENANT_STATE_BYTES_MAX = 32 << 10;
+
+    /** Admin calls a second of a tenant at one node. Five seconds' worth may come at once. Reached: QUOTA_EXCEEDED. */
+    public static final int TENANT_CALLS_PER_SECOND = 20;
+
+    /** API keys of a cluster below feature level 9. Reached: INVALID_ARGUMENT. */
     public static final int KEYS_MAX = 4_096;
 
     /** Capabilities of a key or token. Reached: INVALID_ARGUMENT. */

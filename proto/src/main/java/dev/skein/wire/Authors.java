@@ -73,4 +73,9 @@ public final class Authors {
             return ClientInfo.getDefaultInstance();
         }
     }
+
+    /** What stands for a user who was erased in one namespace. With an empty one, it is {@link #hash(String)}. */
+    public static String hash(String namespace, String user) {
+        return hash(namespace.isEmpty() ? user : namespace + "\0" + user);
+    }
 }

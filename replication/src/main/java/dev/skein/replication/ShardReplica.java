@@ -264,4 +264,9 @@ public interface ShardReplica {
         @Override
         void close();
     }
+
+    /** Empty while the replica lacks the shard's state. */
+    default Optional<ShardUsage> usage() {
+        return Optional.empty();
+    }
 }

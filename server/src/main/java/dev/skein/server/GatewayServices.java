@@ -15,7 +15,6 @@ import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.admin.stateless.GatewayAdmin;
 import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
-import dev.skein.server.gateway.console.api.GroupAdmin;
 import dev.skein.server.peer.RelayedCredential;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -74,20 +73,16 @@ final class GatewayServices implements RoleServices {
 
     @Override
     public ConsoleDrain consoleDrain() {
-        return (request, sender) ->
-                relay.call(AdminGrpc.getDrainMethod(), request, sender.authorization(), sender.address());
-    }
-
-    @Override
-    public GroupAdmin groupAdmin() {
-        return GroupAdmin.relayed(relay);
+        return (request, sender) -> relay.call(
+                AdminGrpc.getDrainMethod(), request, new RelayedCredential(sender.authorization(), sender.address()));
     }
 
     @Override
     public UserAdmin userAdmin() {
         return new UserAdmin(
                 (revocation, caller) -> relay.revokeTokens(revocation, credentialOf(caller)),
-                (request, caller) -> relay.eraseUser(request, credentialOf(caller)));
+                (request, caller) -> relay.eraseUser(request, credentialOf(caller)),
+                relay);
     }
 
     @Override

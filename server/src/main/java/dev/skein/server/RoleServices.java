@@ -9,7 +9,6 @@ import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
-import dev.skein.server.gateway.console.api.GroupAdmin;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCalls;
@@ -52,8 +51,6 @@ interface RoleServices {
 
     /** How the console drains a node. */
     ConsoleDrain consoleDrain();
-
-    GroupAdmin groupAdmin();
 
     UserAdmin userAdmin();
 

@@ -17,7 +17,6 @@ import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.channel.ClientPortHooks;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.console.api.ConsoleApi;
-import dev.skein.server.gateway.console.api.GroupAdmin;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.grpc.ChangeCalls;
@@ -29,8 +28,10 @@ import dev.skein.server.grpc.RoomCalls;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.publish.PublishSpans;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
+import dev.skein.server.peer.AdminCalls;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.runtime.Cleanup;
@@ -91,6 +92,13 @@ final class RunningMessaging implements AutoCloseable {
                         context.loops().peers(),
                         context.loops().edge()));
         cleanup.add(services);
+        context.config()
+                .node()
+                .telemetry()
+                .tracing()
+                .ifPresent(tracing -> services.publishing()
+                        .metrics()
+                        .export(cleanup.add(new PublishSpans(tracing, context.self(), context.time()))));
         deadLetters = new DeadLetterPublisher(services);
         letterRelay = cleanup.add(new LetterRelay(
                 services,
@@ -156,8 +164,8 @@ final class RunningMessaging implements AutoCloseable {
     }
 
     /** @param blocking runs reads of local replicas */
-    ConsoleApi consoleApi(GroupAdmin groupAdmin, Audit audit, Executor blocking) {
-        return new ConsoleApi(services, groups, groupAdmin, audit, blocking);
+    ConsoleApi consoleApi(AdminCalls admin, Audit audit, Executor blocking) {
+        return new ConsoleApi(services, groups, admin, audit, blocking);
     }
 
     MessagingServices services() {

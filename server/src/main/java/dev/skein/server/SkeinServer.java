@@ -16,6 +16,7 @@ import dev.skein.router.routes.RouteWatches;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.admin.Bootstrap;
 import dev.skein.server.admin.HookReporter;
+import dev.skein.server.admin.UsageService;
 import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.cluster.discovery.ClusterDiscovery;
@@ -238,7 +239,7 @@ public final class SkeinServer implements AutoCloseable {
                                     .orElse(List.of())),
                     cleanup);
 
-            List<ServerServiceDefinition> forPeers = transport.guarded(peerServices());
+            List<ServerServiceDefinition> forPeers = transport.guarded(peerServices(peers));
             cleanup.add(GrpcPort.peer(config.node(), forPeers, loops, port -> {
                 transport.protectPeerPort(port);
                 // Admin calls that gateways relay pass the client port's guard.
@@ -383,9 +384,8 @@ public final class SkeinServer implements AutoCloseable {
     }
 
     private String openEdge(EdgeConfig edge, String address, ClusterView view, AuditLog audit, TimeSource time) {
-        ConsoleApi api = messaging.consoleApi(role.groupAdmin(), audit, house.dumps());
-        Console console =
-                new Console(() -> view.status(true), router::members, role.consoleDrain(), api, metrics, time);
+        ConsoleApi api = messaging.consoleApi(role.userAdmin().calls(), audit, house.dumps());
+        Console console = new Console(() -> view.status(true), router::members, role.consoleDrain(), api, time);
         house.every(Console.LOOK_MILLIS, console::look);
         return messaging.openEdge(edge, address, console, readiness, role.userAdmin());
     }
@@ -416,9 +416,10 @@ public final class SkeinServer implements AutoCloseable {
         return replication.control().getNodesList().stream().map(NodeRecord::getRegion);
     }
 
-    private List<ServerServiceDefinition> peerServices() {
+    private List<ServerServiceDefinition> peerServices(PeerCalls peers) {
         List<ServerServiceDefinition> services = new ArrayList<>(role.forPeers());
         services.add(discovery.service());
+        services.add(new UsageService(messaging.services(), peers).bindService());
         services.add(router.gossipService().bindService());
         services.add(messaging.nodeService().bindService());
         services.add(messaging.letterRelay().bindService());

@@ -6,6 +6,8 @@ import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.ConfigPrinter;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.config.Telemetry;
+import dev.skein.server.runtime.JsonLogs;
 import dev.skein.server.runtime.startup.CompilerThreads;
 import dev.skein.server.runtime.startup.DnsCache;
 import dev.skein.server.runtime.startup.ExitCode;
@@ -98,6 +100,9 @@ public final class SkeinServerMain implements Callable<Integer> {
                         : " with hash " + read.cluster().hash();
                 out().println(config + ": good; cluster " + read.cluster().name() + identity);
                 return ExitCode.OK.number();
+            }
+            if (read.node().telemetry().logFormat() == Telemetry.LogFormat.JSON) {
+                JsonLogs.install(read.node().self().id().value());
             }
             CompilerThreads.yieldToOthers();
             return new ForegroundNode(err(), server -> out().println(readyLine(server)), () -> {})

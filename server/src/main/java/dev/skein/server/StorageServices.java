@@ -11,13 +11,16 @@ import dev.skein.server.admin.Departures;
 import dev.skein.server.admin.ErasureService;
 import dev.skein.server.admin.HooksService;
 import dev.skein.server.admin.LeadershipTransfer;
+import dev.skein.server.admin.LocalAdminCalls;
 import dev.skein.server.admin.NamespaceSize;
 import dev.skein.server.admin.ProgressService;
 import dev.skein.server.admin.RecoveryService;
 import dev.skein.server.admin.RemoteDrain;
 import dev.skein.server.admin.RevocationHold;
 import dev.skein.server.admin.Revoker;
+import dev.skein.server.admin.TenantGuard;
 import dev.skein.server.admin.TopologyService;
+import dev.skein.server.admin.UsageService;
 import dev.skein.server.admin.backup.BackupServices;
 import dev.skein.server.admin.groups.GroupsService;
 import dev.skein.server.admin.plan.PlanningService;
@@ -31,7 +34,6 @@ import dev.skein.server.consumer.letters.LetterSurvey;
 import dev.skein.server.consumer.letters.ResidencyGuard;
 import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
-import dev.skein.server.gateway.console.api.GroupAdmin;
 import dev.skein.server.peer.Forwarded;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.rpc.LevelGuard;
@@ -101,7 +103,8 @@ final class StorageServices implements RoleServices {
         clientServices.add(shared.audit().clientService().bindService());
         clientServices.add(backup.forClients().bindService());
         LevelGuard level = new LevelGuard(node::control);
-        clientServices.replaceAll(service -> ServerInterceptors.intercept(service, level));
+        clientServices.replaceAll(
+                service -> ServerInterceptors.intercept(service, new TenantGuard(node::control), level));
         forClients = shared.access().guarded(clientServices, shared.auditInterceptor());
 
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
@@ -132,13 +135,12 @@ final class StorageServices implements RoleServices {
     }
 
     @Override
-    public GroupAdmin groupAdmin() {
-        return GroupAdmin.local(groups, shared.audit());
-    }
-
-    @Override
     public UserAdmin userAdmin() {
-        return UserAdmin.local(revoker, shared.audit(), erasure.users()::step);
+        return UserAdmin.local(
+                revoker,
+                shared.audit(),
+                erasure.users()::step,
+                new LocalAdminCalls(forClients, shared.access().control()));
     }
 
     @Override
@@ -181,6 +183,7 @@ final class StorageServices implements RoleServices {
                 revoker,
                 shared.house().dumps(),
                 new NamespaceSize(shared.peers(), shared.house().dumps()),
+                new UsageService(shared.messaging(), shared.peers()),
                 new ResidencyGuard(new LetterSurvey(node, shared.peers()))::check);
         return ServerInterceptors.intercept(service, Forwarded.interceptor());
     }

@@ -154,7 +154,11 @@ final class AccessCluster implements AutoCloseable {
 
     /** The same with these permissions on every channel. */
     String key(String permissions) {
-        return createKey("{channels: '*' " + permissions(permissions) + "}");
+        return key(permissions, "*");
+    }
+
+    String key(String permissions, String channels) {
+        return createKey("{channels: '" + channels + "' " + permissions(permissions) + "}");
     }
 
     private static String permissions(String words) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.testing.Eventually;
 import dev.skein.server.AccessRow.Port;
+import dev.skein.server.gateway.api.AdminApi;
 import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,6 +144,7 @@ class AccessMatrixIT {
                     case "named" -> !credential.isEmpty();
                     case "own" -> !target.isRoom() || !isService(port);
                     case "service" -> isService(port);
+                    case "staff" -> isService(port) || lists(permissions, "admin");
                     case "everywhere" -> lists(permissions, "delete") && lists(permissions, "*");
                     default -> Stream.of(need.split("/")).anyMatch(word -> lists(permissions, word));
                 };
@@ -255,6 +257,9 @@ class AccessMatrixIT {
         served.addAll(literals(
                 "gateway/console/api/ConsoleApi.java", "/console/api/", "(?:\n +|entry\\(|TAIL = )\"(\\w+)\"[,;]"));
         served.remove("/console/api/");
+        AdminApi.METHODS
+                .keySet()
+                .forEach(name -> served.addAll(List.of("/api/admin/" + name, "/console/api/admin/" + name)));
 
         assertEquals(
                 served,

@@ -183,8 +183,7 @@ class ConsoleApiIT {
     }
 
     @Test
-    void everyRequestNeedsAnOperatorAndTheConsolesOwnPage() {
-        String reader = key("subscribe,history,publish,delete=*");
+    void everyRequestNeedsACredentialAndTheConsolesOwnPage() {
         for (String name : List.of(
                 "namespaces",
                 "channels",
@@ -198,7 +197,7 @@ class ConsoleApiIT {
                 "group")) {
             String path = "/console/api/" + name;
             assertEquals(401, EdgeHttpCall.post(edge(us), path, "{}").statusCode(), name);
-            assertEquals(401, post(us, reader, name, "{}").statusCode(), name);
+
             assertEquals(405, EdgeHttpCall.get(edge(us), path).statusCode(), name);
             HttpResponse<String> foreign = EdgeHttpCall.post(
                     edge(us), path, "{}", "Authorization", "apikey " + ROOT, "Origin", "https://app.example");
@@ -222,6 +221,27 @@ class ConsoleApiIT {
                                 "Authorization",
                                 "apikey " + ROOT)
                         .statusCode());
+    }
+
+    @Test
+    void aKeyThatOnlyReadsSomeChannelsFindsOnlyThose() {
+        String key = key("history=chat:room.13*");
+
+        eventually(() -> assertEquals(
+                ROOMS.subList(30, 40),
+                EdgeHttpCall.parsed(post(gateway, key, "channels", "{'namespace':'chat','search':' chat:room.13* '}")
+                                .body())
+                        .findValuesAsString("channel")));
+        assertEquals(
+                403,
+                post(gateway, key, "channels", "{'namespace':'chat','search':'room'}")
+                        .statusCode());
+        assertEquals(
+                "{\"namespaces\":[\"chat\"]}",
+                post(gateway, key, "namespaces", "{}").body());
+        assertEquals(
+                "{\"may\":[]}",
+                post(gateway, key, "rights", "{'channel':'chat:room.130'}").body());
     }
 
     @Test
@@ -258,11 +278,15 @@ class ConsoleApiIT {
                         .build());
         for (SkeinServer node : List.of(us, gateway)) {
             eventually(() -> ok(node, "group", "{'name':'jobs'}"));
-            ok(node, "reset", "{'name':'jobs','to':'earliest'}");
-            assertEquals(0, ok(node, "retry", "{'name':'jobs'}").get("messages").asInt());
+            ok(node, "admin/reset_group", "{'name':'jobs','start':{'earliest':true}}");
+            assertEquals(
+                    0,
+                    ok(node, "admin/retry_messages", "{'name':'jobs'}")
+                            .get("messages")
+                            .asInt());
             assertEquals(
                     404,
-                    post(node, ROOT, "skip", "{'name':'jobs','channel':'chat:jobs','serial':1}")
+                    post(node, ROOT, "admin/skip_message", "{'name':'jobs','channel':'chat:jobs','serial':1}")
                             .statusCode());
         }
 
@@ -273,7 +297,7 @@ class ConsoleApiIT {
                 Stream.concat(audited("jobs").stream(), audited("chat:jobs").stream())
                         .filter(line -> line.matches("group.(reset|retry|skip) .*"))
                         .count()));
-        assertRefused(400, "field: sinceMs", "reset", "{'name':'jobs','to':'latest','sinceMs':1}");
+        assertRefused(400, "sinceMs", "admin/reset_group", "{'name':'jobs','sinceMs':1}");
         GroupsGrpc.newBlockingStub(grpc)
                 .deleteGroup(DeleteGroupRequest.newBuilder().setName("jobs").build());
     }

@@ -88,7 +88,7 @@ class ConsoleIT {
             assertEquals("ap-a", remote.path("name").asString());
             assertTrue(remote.path("diskTotalBytes").asLong() > 0, remote::toString);
             assertTrue(!remote.path("version").asString().isEmpty(), remote::toString);
-            assertTrue(state.at("/lines/clusterPublishedPerSecond").size() > 0);
+            assertTrue(state.at("/lines/sessions").size() > 0);
             assertEquals("balanced", state.at("/balancer/state").asString());
         });
     }

@@ -113,6 +113,12 @@ public interface Admin {
     /** Ends all tokens of this {@code sub} that were issued before now, and all sessions that came with them. */
     CompletableFuture<Void> revokeSubject(String subject);
 
+    /** The same for the tokens whose capabilities name one namespace. A tenant's key needs no namespace. */
+    CompletableFuture<Void> revokeSubject(String namespace, String subject);
+
+    /** What each namespace uses, by name. A tenant's key gets its own. */
+    CompletableFuture<List<NamespaceUsage>> usage();
+
     /**
      * How far a removal has come.
      *

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param enableChanges lets later messages be changed, permanently
  * @param rooms the room options that change
  * @param preset a preset to adopt; the namespace keeps its stricter values
+ * @param quota what its clients may use together
  */
 public record NamespaceChange(
         String name,
@@ -41,7 +42,8 @@ public record NamespaceChange(
         PresenceChange presenceChange,
         boolean enableChanges,
         RoomOptions rooms,
-        Optional<Preset> preset) {
+        Optional<Preset> preset,
+        NamespaceQuota quota) {
 
     public NamespaceChange {
         regions = regions.map(List::copyOf);
@@ -75,6 +77,7 @@ public record NamespaceChange(
         copy.enableChanges = enableChanges;
         copy.rooms = rooms;
         copy.preset = preset;
+        copy.quota = quota;
         return copy;
     }
 
@@ -146,6 +149,8 @@ public record NamespaceChange(
         private boolean enableChanges;
         private RoomOptions rooms = RoomOptions.none();
         private Optional<Preset> preset = Optional.empty();
+
+        private NamespaceQuota quota = NamespaceQuota.none();
 
         private Builder(String name) {
             this.name = name;
@@ -244,6 +249,12 @@ public record NamespaceChange(
             return this;
         }
 
+        /** Changes the parts of the quota that are set, and keeps the others. */
+        public Builder quota(NamespaceQuota quota) {
+            this.quota = quota;
+            return this;
+        }
+
         /** Returns the options that are set. The cluster validates them. */
         public NamespaceChange build() {
             return new NamespaceChange(
@@ -262,7 +273,8 @@ public record NamespaceChange(
                     presenceChange,
                     enableChanges,
                     rooms,
-                    preset);
+                    preset,
+                    quota);
         }
     }
 }

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param autoHome whether each shard's leader follows its publishers, starting in the home region
  * @param changes whether messages can be edited, appended to, reacted to and marked as read
  * @param rooms limits for users, and how rooms keep their state
+ * @param quota what its clients may use together
  */
 public record NamespaceSpec(
         String name,
@@ -40,7 +41,8 @@ public record NamespaceSpec(
         List<String> regions,
         boolean autoHome,
         boolean changes,
-        RoomOptions rooms) {
+        RoomOptions rooms,
+        NamespaceQuota quota) {
 
     public NamespaceSpec {
         regions = List.copyOf(regions);
@@ -74,6 +76,7 @@ public record NamespaceSpec(
         copy.autoHome = autoHome;
         copy.changes = changes ? Optional.of(true) : Optional.empty();
         copy.rooms = rooms;
+        copy.quota = quota;
         return copy;
     }
 
@@ -151,6 +154,8 @@ public record NamespaceSpec(
         private Optional<Boolean> changes = Optional.empty();
         private RoomOptions rooms = RoomOptions.none();
         private Optional<Preset> preset = Optional.empty();
+
+        private NamespaceQuota quota = NamespaceQuota.none();
 
         private Builder(String name) {
             this.name = name;
@@ -252,6 +257,12 @@ public record NamespaceSpec(
             return this;
         }
 
+        /** What its clients may use together. */
+        public Builder quota(NamespaceQuota quota) {
+            this.quota = quota;
+            return this;
+        }
+
         /** Returns the options that are set. The cluster validates them. */
         public NamespaceSpec build() {
             return new NamespaceSpec(
@@ -270,7 +281,8 @@ public record NamespaceSpec(
                     regions,
                     autoHome,
                     changes.orElse(preset.isPresent()),
-                    preset.map(Preset::rooms).orElse(RoomOptions.none()).overriddenBy(rooms));
+                    preset.map(Preset::rooms).orElse(RoomOptions.none()).overriddenBy(rooms),
+                    quota);
         }
     }
 }

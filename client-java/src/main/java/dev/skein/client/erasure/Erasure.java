@@ -49,4 +49,8 @@ public interface Erasure {
      */
     CompletableFuture<UserErasureReport> eraseUser(
             String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress);
+
+    /** The same in one namespace, which needs ADMIN and DELETE only there. A tenant's key needs no namespace. */
+    CompletableFuture<UserErasureReport> eraseUserIn(
+            String namespace, String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress);
 }

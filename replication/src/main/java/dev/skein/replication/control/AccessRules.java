@@ -51,7 +51,7 @@ public final class AccessRules {
                         Checks.text("key.id", wanted.getKey().getId(), "a new one"));
             }
         }
-        if (next.getKeysCount() >= Limits.KEYS_MAX) {
+        if (FeatureGate.hasFixedCounts(next) && next.getKeysCount() >= Limits.KEYS_MAX) {
             throw ControlMachine.refuse(
                     Reason.REASON_INVALID_ARGUMENT,
                     Checks.text("keys", next.getKeysCount() + 1, "at most " + Limits.KEYS_MAX));
@@ -164,9 +164,20 @@ public final class AccessRules {
                     capability.getPermissionsList(),
                     "at least one of publish, subscribe, history, presence and admin");
         }
-        return capability.getPermissionsList().contains(Permission.PERMISSION_ADMIN) && !channels.isEvery()
-                ? Checks.text("channels", channels, "* with the permission admin, which concerns the whole cluster")
+        return capability.getPermissionsList().contains(Permission.PERMISSION_ADMIN)
+                        && !channels.isEvery()
+                        && !managesTenant(capability)
+                ? Checks.text("channels", channels, "* or NAMESPACE:* with the permission admin")
                 : null;
+    }
+
+    /** Whether it grants {@code admin} or {@code audit} on the whole of one namespace. */
+    public static boolean managesTenant(Capability capability) {
+        String channels = capability.getChannels();
+        return channels.substring(channels.indexOf(':') + 1).equals("*")
+                && !channels.equals("*")
+                && (capability.getPermissionsList().contains(Permission.PERMISSION_ADMIN)
+                        || capability.getPermissionsList().contains(Permission.PERMISSION_AUDIT));
     }
 
     private static boolean isUnknown(int permission) {

@@ -290,7 +290,7 @@ public final class ControlMachine {
         if (NamespaceLifecycle.find(next, wanted.getName()).isPresent()) {
             throw refuse(Reason.REASON_ALREADY_EXISTS, "namespace: " + wanted.getName() + " (expected: a new name)");
         }
-        if (next.getNamespacesCount() >= Limits.NAMESPACES_MAX) {
+        if (FeatureGate.hasFixedCounts(next) && next.getNamespacesCount() >= Limits.NAMESPACES_MAX) {
             throw refuse(
                     Reason.REASON_INVALID_ARGUMENT,
                     "namespaces: " + Limits.NAMESPACES_MAX + " exist (expected: fewer)");

@@ -16,6 +16,7 @@ import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of the cluster's {@link FeatureLevel}: when it may rise, and what is refused until it has. Stateless. */
@@ -39,6 +40,11 @@ public final class FeatureGate {
     /** Whether the cluster has reached {@link FeatureLevel#SERVED}, as far as this state shows. */
     public static boolean serves(ControlStateOrBuilder state) {
         return level(state) >= FeatureLevel.SERVED;
+    }
+
+    /** From level 9 on, only the {@link ReplicaBudget} limits namespaces, keys and groups. */
+    static boolean hasFixedCounts(ControlStateOrBuilder state) {
+        return level(state) < FeatureLevel.SAFE_DEFAULTS;
     }
 
     /** The refusal of a node whose state does not {@link #serves serve} yet. Callers may try again, or elsewhere. */
@@ -86,6 +92,18 @@ public final class FeatureGate {
         } else if (command.getCreateKey().getKey().getCapabilitiesList().stream()
                 .anyMatch(each -> each.getPermissionsList().contains(Permission.PERMISSION_IMPORT))) {
             require(state, FeatureLevel.SAFE_DEFAULTS, "the permission import");
+        }
+        if (command.getCreateNamespace().hasQuota()
+                || command.getAlterNamespace().hasQuota()) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "a namespace's quota");
+        } else if (command.getCreateKey().getKey().getCapabilitiesList().stream()
+                .anyMatch(AccessRules::managesTenant)) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "managing one namespace");
+        } else if (Stream.concat(
+                        Stream.of(command.getRevokeTokens()),
+                        command.getImportRevocations().getRevocationsList().stream())
+                .anyMatch(each -> !each.getNamespace().isEmpty())) {
+            require(state, FeatureLevel.SAFE_DEFAULTS, "a revocation in one namespace");
         }
     }
 

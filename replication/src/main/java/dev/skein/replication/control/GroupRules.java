@@ -25,7 +25,7 @@ import java.util.Optional;
  * The state keeps them sorted by name. Every command may be applied twice without harm. Stateless.
  */
 public final class GroupRules {
-    /** Groups of a cluster. Reached: INVALID_ARGUMENT. */
+    /** Groups of a cluster below feature level 9. Reached: INVALID_ARGUMENT. */
     public static final int GROUPS_MAX = 1_024;
 
     /** Groups of a namespace: each has a dispatcher in every shard. Reached: INVALID_ARGUMENT. */
@@ -165,7 +165,7 @@ public final class GroupRules {
     }
 
     private static void checkCount(ControlState.Builder state, String namespace) throws ControlMachine.Refusal {
-        if (state.getGroupsCount() >= GROUPS_MAX) {
+        if (FeatureGate.hasFixedCounts(state) && state.getGroupsCount() >= GROUPS_MAX) {
             ControlMachine.refuseIf(Checks.text("consumer groups", GROUPS_MAX + 1, "at most " + GROUPS_MAX));
         }
         long siblings = state.getGroupsList().stream()

@@ -11,6 +11,7 @@ import dev.skein.proto.replication.v1.ControlStateOrBuilder;
 import dev.skein.proto.replication.v1.DeleteNamespace;
 import dev.skein.proto.replication.v1.FinishRestore;
 import dev.skein.proto.replication.v1.RecordBackup;
+import dev.skein.replication.ReplicationException;
 import java.util.Optional;
 
 /** The rules for deleting a namespace, and for the restoring state that it may begin in. Stateless. */
@@ -25,6 +26,13 @@ public final class NamespaceLifecycle {
         return state.getNamespacesList().stream()
                 .filter(namespace -> namespace.getSpec().getName().equals(name))
                 .findFirst();
+    }
+
+    /** The same, or else throws a {@link ReplicationException}. */
+    public static Namespace require(ControlStateOrBuilder state, String name) {
+        return find(state, name)
+                .orElseThrow(() -> new ReplicationException(
+                        Reason.REASON_UNKNOWN_NAMESPACE, Checks.text("namespace", name, "an existing namespace")));
     }
 
     /**

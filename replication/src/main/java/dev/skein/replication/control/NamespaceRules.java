@@ -8,6 +8,7 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.FsyncMode;
+import dev.skein.proto.admin.v1.NamespaceQuota;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
@@ -89,6 +90,9 @@ public final class NamespaceRules {
         if (level >= FeatureLevel.CROWDS && change.hasRooms()) {
             spec.setRooms(RoomRules.alter(spec.getRooms(), change.getRooms()));
         }
+        if (level >= FeatureLevel.SAFE_DEFAULTS && change.hasQuota()) {
+            spec.getQuotaBuilder().mergeFrom(change.getQuota());
+        }
         if (change.hasEdge()) {
             spec.getEdgeBuilder().mergeFrom(change.getEdge());
         }
@@ -158,6 +162,10 @@ public final class NamespaceRules {
         }
         if (spec.getChanges() && spec.getRetention().getLatestPerKey()) {
             return Checks.text("latestPerKey", true, "false in a namespace with changes");
+        }
+        NamespaceQuota quota = spec.getQuota();
+        if (quota.getStoredBytes() < 0 || quota.getWritesPerSecond() < 0 || quota.getConnections() < 0) {
+            return Checks.text("quota", "too large", "at most 2^63 - 1 bytes, and 2^31 - 1 of the others");
         }
         String rooms = RoomRules.problem(spec.getName(), spec.getRooms());
         rooms = rooms == null ? RoomRules.conflict(spec) : rooms;

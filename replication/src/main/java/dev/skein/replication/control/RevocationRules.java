@@ -49,8 +49,13 @@ public final class RevocationRules {
         if (!edit.fits(wanted)) {
             throw ControlMachine.refuse(
                     Reason.REASON_INVALID_ARGUMENT,
-                    Checks.text("revoked token ids", "too many", "about a million at most")
-                            + "; revoke the token's subject, and give each token's expiry in future");
+                    wanted.getNamespace().isEmpty()
+                            ? Checks.text("revoked token ids", "too many", "about a million at most")
+                                    + "; revoke the token's subject, and give each token's expiry in future"
+                            : Checks.text(
+                                    "revocations of namespace " + wanted.getNamespace(),
+                                    "too many",
+                                    "about 50,000 at most"));
         }
         edit.add(wanted);
         store(next, edit);

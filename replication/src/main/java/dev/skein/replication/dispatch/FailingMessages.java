@@ -112,6 +112,7 @@ final class FailingMessages {
                 .setAttempts(retry.getAttempts())
                 .setReason(retry.getReason())
                 .setRetryMs(retry.getNotBeforeMs())
+                .setFailedMs(failure.slot() == null ? 0 : failure.slot().failedMillis)
                 .setProblem(Failures.isDead(retry) ? failures.letterProblem() : "")
                 .build();
     }

@@ -74,6 +74,7 @@ final class Failures {
     /** @param delay negative: the group's backoff */
     void fail(Slot slot, Cause cause, Duration delay, String reason) {
         count++;
+        slot.failedMillis = host.wallMillis();
         MessageRetry.Builder retry =
                 slot.retry == null ? MessageRetry.newBuilder().setSerial(slot.serial) : slot.retry.toBuilder();
         boolean excused = cause == Cause.INTERRUPTED;

@@ -37,6 +37,9 @@ final class Slot {
     @Nullable
     MessageRetry retry;
 
+    /** When a delivery last failed at this dispatcher; otherwise 0. */
+    long failedMillis;
+
     State state = State.WAITING;
 
     /** Set while it is leased. */

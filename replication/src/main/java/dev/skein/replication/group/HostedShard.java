@@ -33,6 +33,7 @@ import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.ShardScanner;
+import dev.skein.replication.ShardUsage;
 import dev.skein.replication.consumer.ShardGroups;
 import dev.skein.replication.consumer.ShardLetters;
 import dev.skein.replication.dispatch.ShardDispatch;
@@ -347,6 +348,14 @@ public final class HostedShard implements ShardReplica {
         return attached == null
                 ? CompletableFuture.failedFuture(state.starting())
                 : snapshots.take(attached).whenComplete((taken, failure) -> state.activity.note());
+    }
+
+    @Override
+    public Optional<ShardUsage> usage() {
+        AppliedPoint applied = machine.applied();
+        return hasState() && !isFenced()
+                ? Optional.of(new ShardUsage(applied.index(), machine.storedBytes(), applied.shardSerial()))
+                : Optional.empty();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.skein.replication.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
@@ -18,10 +19,13 @@ import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.channel.Threading;
+import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Refusals;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.Restrictions;
 import dev.skein.wire.SectionView;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -54,7 +58,8 @@ final class ShardWrites {
         Optional<Error> refused = state.refusal
                 .filter(why -> !passesFullDisk(section, why))
                 .or(this::clockInDoubt)
-                .or(() -> awaitsLevel(section));
+                .or(() -> awaitsLevel(section))
+                .or(() -> exceedsQuota(section));
         if (refused.isPresent() && proposer.isOpen()) {
             whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
@@ -74,12 +79,31 @@ final class ShardWrites {
                 : Optional.empty();
     }
 
+    private Optional<Error> exceedsQuota(SectionView section) {
+        long max = machine.policy().getStoredBytesMax();
+        long stored = machine.storedBytes();
+        if (max == 0 || stored < max || section.ephemeral() || isRestriction(section) || isMarker(section)) {
+            return Optional.empty();
+        }
+        String text = Checks.text(
+                "stored bytes of shard " + shard, stored, "less than " + max + ", its part of quota.storedBytes");
+        return Optional.of(Errors.of(Reason.REASON_STORAGE_QUOTA_EXCEEDED, text, Map.of("quota", "storedBytes")));
+    }
+
+    private static boolean isMarker(SectionView section) {
+        return section.messages() == 1
+                && ChangeKinds.isMarker(MessageFields.decode(section.message(0)).getChange());
+    }
+
+    private static boolean isRestriction(SectionView section) {
+        return section.messages() == 1 && Restrictions.includes(section.message(0));
+    }
+
     /** Below the level, a follower on a full disk may refuse the entry, and with it every later deletion. */
     private boolean passesFullDisk(SectionView section, Error refusal) {
         return refusal.getReason() == Reason.REASON_DISK_FULL
                 && machine.featureLevel() >= FeatureLevel.SAFE_DEFAULTS
-                && section.messages() == 1
-                && Restrictions.includes(section.message(0));
+                && isRestriction(section);
     }
 
     // A leader that refuses publishes for lack of space still deletes, which frees some.

@@ -152,6 +152,9 @@ final class ShardPlan {
                 .setEpoch(namespace.getEpoch())
                 .setFeatureLevel(featureLevel)
                 .setChanges(namespace.getSpec().getChanges())
+                .setStoredBytesMax(Math.ceilDiv(
+                        namespace.getSpec().getQuota().getStoredBytes(),
+                        namespace.getSpec().getShards()))
                 .setRetention(namespace.getSpec().getRetention())
                 .setDedupWindowMs(namespace.getSpec().getDedupWindowMs())
                 .build();

@@ -113,6 +113,7 @@ public final class ShardMachine implements AutoCloseable {
     private volatile Map<ByteString, PresenceHolder> holders = Map.of();
     private volatile Map<String, ConsumerProgress> consumerHeaders = Map.of();
     private volatile boolean thinsLog;
+    private volatile long storedBytes;
     private volatile @Nullable Throwable broken;
     private IntConsumer markLevel = level -> {};
 
@@ -199,6 +200,11 @@ public final class ShardMachine implements AutoCloseable {
     /** The policy in force; empty before the first. */
     public ShardPolicy policy() {
         return policy;
+    }
+
+    /** Bytes of the retained messages; 0 below feature level 9. */
+    public long storedBytes() {
+        return storedBytes;
     }
 
     public long policyVersion() {
@@ -571,6 +577,7 @@ public final class ShardMachine implements AutoCloseable {
     private void show(boolean continues) {
         consumerHeaders = state.consumers.show();
         reader.recentPages().applied(state.progress.index);
+        storedBytes = Math.max(0, state.progress.storedBytes);
         applied = state.progress.point();
         policy = state.progress.policy;
         thinsLog = ChannelLimits.thinsLog(state.progress);

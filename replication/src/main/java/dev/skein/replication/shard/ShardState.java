@@ -332,6 +332,9 @@ final class ShardState {
         if (!wasCurrent && progress.hasLevel(FeatureLevel.SAFE_DEFAULTS) && progress.hasParticipants()) {
             rooms.upgrade();
         }
+        if (progress.hasLevel(FeatureLevel.SAFE_DEFAULTS) && progress.storedBytes < 0) {
+            channels.countStoredBytes();
+        }
         if (progress.erases() && !erased && hadPolicy) {
             ErasureJournal.scan(writes, 0, progress.index);
         }

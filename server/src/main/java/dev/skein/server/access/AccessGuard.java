@@ -50,7 +50,10 @@ public final class AccessGuard implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Attributes.Key<Usage> CONNECTION = Attributes.Key.create("skein-connection-usage");
+
+    /** Every call needs it. */
+    public static final Attributes.Key<Usage> CONNECTION = Attributes.Key.create("skein-connection-usage");
+
     private static final Attributes.Key<BufferedFrames> FRAMES = Attributes.Key.create("skein-connection-frames");
 
     /** Services whose streams end by themselves when their credential expires or is revoked. */
@@ -122,10 +125,18 @@ public final class AccessGuard implements ServerInterceptor {
             frames.calledBy(caller.share());
         }
         Optional<RpcPolicy> admin = RpcPolicies.ofAdmin(call.getMethodDescriptor());
-        Error denied = admin.isPresent() ? caller.mayOperate(admin.get().anyOf()) : null;
+        boolean asTenant = admin.filter(
+                        policy -> policy.forTenants() && policy.anyOf().stream().anyMatch(caller::managesTenant))
+                .isPresent();
+        Error denied =
+                admin.isPresent() && !asTenant ? caller.mayOperate(admin.get().anyOf()) : null;
         if (denied != null) {
             denials.denied(call, caller, denied);
             return refuse(call, denied);
+        }
+        Error tooMany = asTenant ? caller.takeAdminCall() : null;
+        if (tooMany != null) {
+            return refuse(call, tooMany);
         }
         return caller.share() == Caller.SERVICE_SHARE
                 ? start(caller, call, headers, next)

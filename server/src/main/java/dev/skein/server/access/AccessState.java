@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.core.ChannelName;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.control.KeyBindings;
@@ -7,9 +8,12 @@ import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
 import dev.skein.server.access.token.Capabilities;
+import dev.skein.server.access.token.ChannelGrant;
 import dev.skein.server.access.token.Grant;
+import dev.skein.server.access.token.PrivateChannels;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,10 +51,23 @@ record AccessState(boolean known, Map<String, Grant> keys, Revocations revocatio
             return configured.sources().contains(key) ? null : revoked(grant.holder(), "the key that replaced it");
         }
         if (grant.source() instanceof Grant.Hook hook) {
-            boolean revoked = revocations.hasSubject(hook.subject(), hook.issuedMs());
+            boolean revoked =
+                    scopes(grant).anyMatch(scope -> revocations.hasSubject(scope, hook.subject(), hook.issuedMs()));
             return revoked ? revoked(grant.holder(), "a new connection") : null;
         }
-        return grant.source() instanceof Grant.Token token && isRevoked(token) ? revoked(token) : null;
+        return grant.source() instanceof Grant.Token token && isRevoked(token, scopes(grant)) ? revoked(token) : null;
+    }
+
+    /** The whole cluster, and the namespaces in which a grant can be revoked. */
+    private static Stream<String> scopes(Grant grant) {
+        return Stream.concat(Stream.of(""), grant.capabilities().named());
+    }
+
+    boolean isRevoked(ChannelGrant grant) {
+        String channel = PrivateChannels.normalize(grant.channel());
+        int colon = channel.indexOf(':');
+        return isRevoked(
+                grant.token(), Stream.of("", colon < 0 ? ChannelName.DEFAULT_NAMESPACE : channel.substring(0, colon)));
     }
 
     /** The grant with the capabilities that its API key has now. Any other is returned as it is. */
@@ -69,10 +86,11 @@ record AccessState(boolean known, Map<String, Grant> keys, Revocations revocatio
     }
 
     /** Whether a token was taken back, by itself or with its key. A token without {@code iat} counts as old. */
-    boolean isRevoked(Grant.Token token) {
+    private boolean isRevoked(Grant.Token token, Stream<String> scopes) {
         return !token.issuer().hasKey(token.key())
-                || revocations.hasToken(token.id())
-                || revocations.hasSubject(token.subject(), token.times().issuedMs());
+                || scopes.anyMatch(scope -> revocations.hasToken(scope, token.id())
+                        || revocations.hasSubject(
+                                scope, token.subject(), token.times().issuedMs()));
     }
 
     static RefusedCredential revoked(Grant.Token token) {

@@ -49,7 +49,7 @@ public final class Caller implements UserStreams.Stream {
     private final boolean clientPort;
 
     private final ChannelRights rights;
-    private Grant grant;
+    private volatile Grant grant;
     private Usage shared;
     private AccessState seen;
     private boolean streaming;
@@ -61,6 +61,7 @@ public final class Caller implements UserStreams.Stream {
     private final Supplier<String> clientId =
             Suppliers.memoize(() -> UUID.randomUUID().toString());
     private String authorization = "";
+    private String traceParent = "";
     private String address = "";
     private Context callContext = Context.ROOT;
     private long share = SERVICE_SHARE;
@@ -94,14 +95,17 @@ public final class Caller implements UserStreams.Stream {
 
     /**
      * Identifies who is charged when a node shares out sessions, subscriptions and reads. It is the same for all
-     * connections of a user, on every node. Guests cannot be told apart, so each of their connections has its own.
+     * connections of a user of one tenant, on every node. Guests cannot be told apart, so each of their connections has
+     * its own.
      */
     public long share() {
         if (new ChangeRights(this).isService()) {
             return SERVICE_SHARE;
         }
         if (share == SERVICE_SHARE) {
-            share = user().isEmpty() ? ((long) System.identityHashCode(connection) << 1) | 1 : shareOfUser(user());
+            share = user().isEmpty()
+                    ? ((long) System.identityHashCode(connection) << 1) | 1
+                    : shareOfUser(tenant().isEmpty() ? user() : tenant() + "\0" + user());
         }
         return share;
     }
@@ -137,6 +141,48 @@ public final class Caller implements UserStreams.Stream {
                 : caller.access.connectionsMax(caller.grant);
     }
 
+    /** The namespace that all its capabilities are in; empty if there is no such one. */
+    public String tenant() {
+        return grant.capabilities().tenant();
+    }
+
+    /** The tenant whose connections this one counts towards; empty for a service. */
+    public String countedTenant() {
+        return share() == SERVICE_SHARE ? "" : tenant();
+    }
+
+    /** How many connections its tenant's users may have on this node; 0: any number. */
+    public int tenantConnectionsMax() {
+        return access.namespace(tenant()).getQuota().getConnections();
+    }
+
+    @Override
+    public boolean names(String namespace) {
+        return grant.capabilities().named().anyMatch(namespace::equals);
+    }
+
+    /** Whether it has {@code admin} or {@code audit} for its tenant. It then has neither for the cluster. */
+    public boolean managesTenant(Permission permission) {
+        return (permission == Permission.PERMISSION_ADMIN || permission == Permission.PERMISSION_AUDIT)
+                && !tenant().isEmpty()
+                && grant.capabilities().hasOnAll(permission, ChannelPattern.parse(tenant() + ":*"));
+    }
+
+    /** The namespace that an admin's request means: the one that it names, or else the caller's own. */
+    public String scope(String named) {
+        return named.isEmpty() && managesTenant(Permission.PERMISSION_ADMIN) ? tenant() : named;
+    }
+
+    /** Counts an admin call, if the caller manages only its tenant. Null, or why not. */
+    public @Nullable Error takeAdminCall() {
+        return tenant().isEmpty() ? null : access.takeCallOf(tenant());
+    }
+
+    /** Whether a namespace may be managed, or the cluster if the name is empty. Null, or why not. */
+    public @Nullable Error mayManage(String namespace) {
+        return managesTenant(Permission.PERMISSION_ADMIN) && namespace.equals(tenant()) ? problem() : mayOperate();
+    }
+
     public ChannelRights rights() {
         return rights;
     }
@@ -149,6 +195,16 @@ public final class Caller implements UserStreams.Stream {
     /** Empty unless it was kept. */
     public String authorization() {
         return authorization;
+    }
+
+    /** Keeps the header of that name of an HTTP request, for the messages that it publishes. */
+    public void keepTraceParent(String header) {
+        traceParent = header;
+    }
+
+    /** Empty unless it was kept. */
+    public String traceParent() {
+        return traceParent;
     }
 
     /** Keeps the client's network address for the audit log. */
@@ -255,12 +311,18 @@ public final class Caller implements UserStreams.Stream {
         return problem == null ? take(1 + channels.size() / 100, 0) : problem;
     }
 
-    /** Whether a user may be erased from the whole cluster. Null, or why not. */
-    public @Nullable Error mayEraseUsers() {
-        Error problem = mayOperate();
-        return problem != null || grant.capabilities().hasOnAll(Permission.PERMISSION_DELETE, ChannelPattern.parse("*"))
+    /** Whether a user may be erased from a namespace, or from the cluster if the name is empty. Null, or why not. */
+    public @Nullable Error mayEraseUsers(String namespace) {
+        Error problem = mayManage(namespace);
+        String channels = namespace.isEmpty() ? "*" : namespace + ":*";
+        return problem != null
+                        || grant.capabilities().hasOnAll(Permission.PERMISSION_DELETE, ChannelPattern.parse(channels))
                 ? problem
-                : denied("permission", "none", "delete=* for " + holder(), Map.of("permission", "delete"));
+                : denied(
+                        "permission",
+                        "none",
+                        "delete=" + channels + " for " + holder(),
+                        Map.of("permission", "delete"));
     }
 
     /** Whether a channel's members may be asked for; it counts as a message. Null, or why not. */
@@ -287,6 +349,11 @@ public final class Caller implements UserStreams.Stream {
         return problem != null || grant.capabilities().reach(namespace)
                 ? problem
                 : denied("namespace", namespace, "one in which " + holder() + " has a permission", Map.of());
+    }
+
+    /** Whether it is an API key or a service's token. */
+    public boolean isService() {
+        return !grant.isAnonymous() && !rights.isUser();
     }
 
     /** Whether the cluster may be operated. Null, or why not. */

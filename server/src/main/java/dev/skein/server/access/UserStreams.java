@@ -17,6 +17,9 @@ public final class UserStreams {
         /** The {@code client} that hooks are told. */
         String clientId();
 
+        /** Whether its capabilities name a namespace. */
+        boolean names(String namespace);
+
         void unsubscribe(ChannelName channel);
 
         /** Ends it at this wall-clock time, in milliseconds. It never outlasts its credential. */

@@ -17,6 +17,8 @@ import dev.skein.proto.admin.v1.DeleteNamespaceResponse;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.DumpReplicaRequest;
+import dev.skein.proto.admin.v1.GetUsageRequest;
+import dev.skein.proto.admin.v1.GetUsageResponse;
 import dev.skein.proto.admin.v1.ListChannelsRequest;
 import dev.skein.proto.admin.v1.ListChannelsResponse;
 import dev.skein.proto.admin.v1.ListKeysRequest;
@@ -24,6 +26,7 @@ import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
 import dev.skein.proto.admin.v1.ListNamespacesResponse;
 import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.RemoveNodeRequest;
 import dev.skein.proto.admin.v1.RemoveNodeResponse;
 import dev.skein.proto.admin.v1.ReplicaDump;
@@ -42,11 +45,13 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeleteNamespace;
+import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.ListedChannel;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.KeyBindings;
+import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.control.RevocationRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.replication.control.revocation.Revocations;
@@ -60,7 +65,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -82,6 +86,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final KeyMint mint;
     private final Revoker revoker;
     private final NamespaceSize size;
+    private final UsageService usage;
     private final Function<AlterNamespaceRequest, CompletableFuture<Void>> residencyCheck;
 
     /**
@@ -101,9 +106,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             Revoker revoker,
             Executor dumps,
             NamespaceSize size,
+            UsageService usage,
             Function<AlterNamespaceRequest, CompletableFuture<Void>> residencyCheck) {
         this.residencyCheck = residencyCheck;
         this.size = size;
+        this.usage = usage;
         this.regions = List.copyOf(regions);
         this.replication = replication;
         this.control = control;
@@ -161,8 +168,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         Reply.now(
                 caller,
                 () -> ListNamespacesResponse.newBuilder()
-                        .addAllNamespaces(replication.control().getNamespacesList())
+                        .addAllNamespaces(
+                                request.getName().isEmpty()
+                                        ? replication.control().getNamespacesList()
+                                        : List.of(namespace(request.getName())))
                         .build());
+    }
+
+    @Override
+    public void getUsage(GetUsageRequest request, StreamObserver<GetUsageResponse> caller) {
+        Reply.async(caller, () -> usage.ofCluster(request));
     }
 
     @Override
@@ -249,7 +264,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             if (denied != null) {
                 throw new ReplicationException(denied);
             }
-            return control.propose(ControlCommand.newBuilder().setCreateKey(minted.stored()))
+            StoredKey.Builder stored = minted.stored().toBuilder();
+            if (creator != null && creator.managesTenant(Permission.PERMISSION_ADMIN)) {
+                // Otherwise a key that races with its namespace's deletion would open the next one of that name.
+                long origin = namespace(creator.tenant()).getAccess().getOrigin();
+                stored.getKeyBuilder().getCapabilitiesBuilderList().forEach(each -> each.setNamespaceOrigin(origin));
+            }
+            return control.propose(ControlCommand.newBuilder().setCreateKey(stored))
                     .thenApply(done -> CreateKeyResponse.newBuilder()
                             .setKey(minted.stored().getKey())
                             .setSecret(minted.secret())
@@ -261,13 +282,20 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> caller) {
         Reply.now(caller, () -> {
             ControlState state = replication.control();
+            String namespace = request.getNamespace();
             Revocations.Listing listing = Revocations.list(state, request.getPage(), control.wallMillis());
             ListKeysResponse.Builder response = ListKeysResponse.newBuilder()
-                    .addAllRevocations(listing.ofTokens())
+                    .addAllRevocations(listing.ofTokens().stream()
+                            .filter(each ->
+                                    namespace.isEmpty() || each.getNamespace().equals(namespace))
+                            .toList())
                     .setNextPage(listing.next());
             if (request.getPage() == 0) {
                 KeyBindings bindings = KeyBindings.of(state);
-                state.getKeysList().forEach(stored -> response.addKeys(bindings.inForce(stored.getKey())));
+                state.getKeysList().stream()
+                        .map(stored -> bindings.inForce(stored.getKey()))
+                        .filter(key -> namespace.isEmpty() || TenantScope.isOf(namespace, key))
+                        .forEach(response::addKeys);
             }
             return response.build();
         });
@@ -309,13 +337,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     }
 
     private Namespace namespace(String name) {
-        return find(name).orElseThrow(() -> unknown(name));
-    }
-
-    private Optional<Namespace> find(String name) {
-        return replication.control().getNamespacesList().stream()
-                .filter(namespace -> namespace.getSpec().getName().equals(name))
-                .findFirst();
+        return NamespaceLifecycle.require(replication.control(), name);
     }
 
     private ShardReplica localReplica(String namespace, int number) {
@@ -332,10 +354,5 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         int shards = namespace(namespace).getSpec().getShards();
         Checks.check(number >= 0 && number < shards, "shard", Integer.toUnsignedString(number), "0 to " + (shards - 1));
         return new ShardId(namespace, number);
-    }
-
-    private static ReplicationException unknown(String namespace) {
-        return new ReplicationException(Errors.of(
-                Reason.REASON_UNKNOWN_NAMESPACE, Checks.text("namespace", namespace, "an existing namespace")));
     }
 }

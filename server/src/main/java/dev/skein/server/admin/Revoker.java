@@ -9,6 +9,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.replication.group.ClusterClock;
 import dev.skein.server.peer.Blocking;
@@ -43,6 +44,9 @@ public record Revoker(Replication replication, ControlPlane control, ControlSpre
 
     /** Revokes tokens for a caller that waits for the nodes itself. */
     public CompletableFuture<Void> store(TokenRevocation revocation) {
+        if (!revocation.getNamespace().isEmpty()) {
+            NamespaceLifecycle.require(replication.control(), revocation.getNamespace());
+        }
         if (!revocation.getSubject().isEmpty() && revocation.getBeforeMs() == 0 && clock.mayBeBehind()) {
             return CompletableFuture.failedFuture(new ReplicationException(
                     Reason.REASON_CLOCK_IN_DOUBT,

@@ -1,7 +1,9 @@
 package dev.skein.server.audit;
 
+import dev.skein.server.access.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Records admin actions. Thread-safe; never blocks. */
 public interface Audit {
@@ -22,6 +24,19 @@ public interface Audit {
      * @param name for example {@code channel.purge}
      * @param target the channel, namespace, node or key
      * @param details the other arguments
+     * @param tenant whose admins may read the record; empty: only the cluster's
      */
-    record Action(String actor, String address, String name, String target, String details) {}
+    record Action(String actor, String address, String name, String target, String details, String tenant) {
+
+        public Action(String actor, String address, String name, String target, String details) {
+            this(actor, address, name, target, details, "");
+        }
+
+        /** @param caller null without access control */
+        public static Action of(@Nullable Caller caller, String address, String name, String target, String details) {
+            return caller == null
+                    ? new Action("", address, name, target, details)
+                    : new Action(caller.holder(), address, name, target, details, caller.tenant());
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package dev.skein.server.config;
 
-import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.ApiKey;
@@ -63,7 +62,7 @@ public final class CapabilityRules {
                         .collect(Collectors.joining(",")) + "=" + capability.getChannels();
     }
 
-    /** Whether a permission concerns the whole cluster and so goes with the pattern {@code *} only. */
+    /** Whether a permission concerns no single channel. It goes with the pattern {@code *}, or with a whole tenant. */
     public static boolean isClusterWide(Permission permission) {
         return switch (permission) {
             case PERMISSION_PUBLISH,
@@ -90,17 +89,38 @@ public final class CapabilityRules {
             return problem;
         }
         for (Capability capability : key.getCapabilitiesList()) {
+            boolean managesTenant = AccessRules.managesTenant(capability);
+            if (managesTenant && tenantOf(key.getCapabilitiesList()).isEmpty()) {
+                return Checks.text(
+                        "capabilities", "of several namespaces", "those of one, beside " + format(capability));
+            }
             for (Permission permission : capability.getPermissionsList()) {
+                boolean forTenants =
+                        permission == Permission.PERMISSION_ADMIN || permission == Permission.PERMISSION_AUDIT;
                 if (isClusterWide(permission)
-                        && !ChannelPattern.parse(capability.getChannels()).isEvery()) {
+                        && !capability.getChannels().equals("*")
+                        && !(forTenants && managesTenant)) {
                     return Checks.text(
                             "channels",
                             capability.getChannels(),
-                            "* with the permission " + word(permission) + ", which concerns the whole cluster");
+                            forTenants
+                                    ? "* or NAMESPACE:* with the permission " + word(permission)
+                                    : "* with the permission " + word(permission)
+                                            + ", which concerns the whole cluster");
                 }
             }
         }
         return null;
+    }
+
+    /** The namespace that all the capabilities are in; empty if there is no such one. */
+    public static String tenantOf(List<Capability> capabilities) {
+        List<String> named = capabilities.stream()
+                .map(Capability::getChannels)
+                .map(channels -> channels.substring(0, Math.max(0, channels.indexOf(':'))))
+                .distinct()
+                .toList();
+        return named.size() == 1 ? named.getFirst() : "";
     }
 
     /** A permission as people write it. */

@@ -81,13 +81,15 @@ public record HookConfig(
      * @param staticHeaders headers with fixed values, by their names in lower case
      * @param binaryEncoding whether payloads are sent in base64
      * @param includeConnectionMeta whether the connection's {@code meta} is sent
+     * @param signingKey signs each request
      */
     public record Format(
             List<String> httpHeaders,
             List<String> emulatedHeaders,
             Map<String, Secret.Inline> staticHeaders,
             boolean binaryEncoding,
-            boolean includeConnectionMeta) {}
+            boolean includeConnectionMeta,
+            Optional<SigningKey> signingKey) {}
 
     /** An error for the client, or a disconnect if the code is one of a disconnect. */
     public record StatusRefusal(int code, String message, boolean temporary) {}

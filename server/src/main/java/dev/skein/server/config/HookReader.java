@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads {@code node.edge.hooks}. */
@@ -60,7 +61,8 @@ final class HookReader {
                         headers(section, Options.HOOK_EMULATED),
                         staticHeaders(section, index),
                         section.get(Options.HOOK_BINARY),
-                        section.get(Options.HOOK_META)),
+                        section.get(Options.HOOK_META),
+                        signingKey(section, index)),
                 statuses(section));
     }
 
@@ -107,6 +109,12 @@ final class HookReader {
         }
         section.print(option, YamlText.quoteAll(texts));
         return List.copyOf(texts);
+    }
+
+    private static Optional<SigningKey> signingKey(Section hook, int index) {
+        Optional<String> secret = hook.secret(Options.HOOK_SECRET, text -> SigningKey.isSecret(text.strip()));
+        secret.ifPresent(_ -> hook.print(Options.HOOK_SECRET, "\"${SKEIN_HOOKS_" + index + "_SECRET}\""));
+        return secret.map(String::strip).map(SigningKey::parse);
     }
 
     private static Map<String, Secret.Inline> staticHeaders(Section hook, int index) {

@@ -62,7 +62,8 @@ public record NodeConfig(
         int sessionsMax,
         ShedRules shedding,
         int featureLevelMax,
-        int replicasMax) {
+        int replicasMax,
+        Telemetry telemetry) {
 
     /** What a node does. */
     public enum Role {

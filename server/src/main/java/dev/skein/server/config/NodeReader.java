@@ -62,7 +62,8 @@ final class NodeReader {
                 section.integer(Options.SESSIONS_MAX),
                 shedding(section.section(Options.SHEDDING)),
                 section.integer(Options.FEATURE_LEVEL_MAX),
-                section.integer(Options.REPLICAS_MAX));
+                section.integer(Options.REPLICAS_MAX),
+                Telemetry.read(section));
         if (!section.has(Options.ACCESS)) {
             exposure(node).ifPresent(why -> section.refuse(Options.ACCESS, "missing", ACCESS_EXPECTED + why));
         }

@@ -62,6 +62,8 @@ final class Options {
             HookConfig::isHeaderName, "a header name other than Host, Content-Type and those of the connection");
     private static final ValueType<String> HEADER_VALUE =
             ValueType.text(HookConfig::isHeaderValue, "1 to " + Secret.LENGTH_MAX + " printable ASCII characters");
+    private static final ValueType<String> SIGNING_SECRET =
+            ValueType.text(SigningKey::isSecret, "whsec_ and 24 to 64 bytes in base64");
 
     // spotless:off
     static final Option<String> CLUSTER = Option.group("cluster").required()
@@ -293,6 +295,9 @@ final class Options {
             .help("Sends payloads in base64, as b64data. Otherwise a payload that is not JSON is refused.");
     static final Option<Boolean> HOOK_META = HOOKS.value("includeConnectionMeta", false, ValueType.FLAG)
             .help("Sends the meta of the connect or refresh hook, or the token's meta claim.");
+    static final Option<String> HOOK_SECRET = HOOKS.text("secret", SIGNING_SECRET).byDefault("unsigned requests")
+            .comment("The secret is not shown. Set this variable to it.")
+            .details("Signs each request as a webhook's is signed, so that the backend can verify it.");
     static final Option<String> HOOK_STATIC_HEADERS = HOOKS.mapping("staticHeaders").list()
             .help("Headers with fixed values, by which the backend can authenticate the node.")
             .details("A client's header never replaces them.");
@@ -374,6 +379,14 @@ final class Options {
     static final Option<Long> REPLICAS_MAX = NODE.number("replicasMax", ReplicaBudget.forHeap(Runtime.getRuntime().maxMemory()), 1, 100_000)
             .byDefault("8 for each MiB of heap, and at most 4096")
             .help("Shard replicas that may be placed on this node. Higher: more memory, heartbeats and start-up time.");
+    static final Option<Telemetry.LogFormat> LOG_FORMAT = NODE.word("logFormat", Telemetry.LogFormat.TEXT)
+            .help("text, or json for one object a line, with the node, namespace, shard and trace id as fields.");
+    static final Option<String> TRACING = NODE.mapping("tracing").byDefault("no spans")
+            .help("Exports a span for each sampled publish, by OpenTelemetry.");
+    static final Option<String> TRACING_ENDPOINT = TRACING.text("endpoint", ENDPOINT).required()
+            .help("A receiver of OTLP over HTTP, such as http://127.0.0.1:4318/v1/traces.");
+    static final Option<Long> TRACING_SAMPLE = TRACING.number("sampleOneIn", 0, 0, 1_000_000_000)
+            .help("Samples publishes without a traceparent too; 0: none. Lower: more spans, and more CPU time.");
     static final Option<Long> FEATURE_LEVEL_MAX =
             NODE.number("featureLevelMax", FeatureLevel.SUPPORTED, FeatureLevel.SERVED, FeatureLevel.SUPPORTED)
             .help("Highest feature level that this node reports.")

@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -148,9 +149,10 @@ public final class ConsumerGroups {
         return worker;
     }
 
-    /** All groups with their lag, but without the lists of shards and workers. Fails as {@link #state}. */
-    public CompletableFuture<List<GroupDescription>> list() {
-        return failing(() -> describe(state().getGroupsList(), inspector::inspect))
+    /** The wanted groups with their lag, but without the lists of shards and workers. Fails as {@link #state}. */
+    public CompletableFuture<List<GroupDescription>> list(Predicate<ConsumerGroup> wanted) {
+        return failing(() ->
+                        describe(state().getGroupsList().stream().filter(wanted).toList(), inspector::inspect))
                 .thenApply(all -> all.stream()
                         .map(each -> each.toBuilder()
                                 .clearShards()

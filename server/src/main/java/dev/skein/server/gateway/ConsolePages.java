@@ -37,11 +37,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The console by HTTP: pages and scripts out of the jar, and the state they show, once or as a stream of events. Where access is controlled only a
- * credential that may operate the cluster sees the state or makes other requests. Thread-safe; called on event loops.
+ * The console by HTTP: pages and scripts out of the jar, and the state they show, once or as a stream of events. Where access is controlled, only a
+ * credential that may operate the cluster sees the state. Thread-safe; called on event loops.
  */
 final class ConsolePages {
 
@@ -75,7 +76,11 @@ final class ConsolePages {
             "/console/groups",
             "groups.html",
             "/console/namespaces",
-            "namespace.html");
+            "namespace.html",
+            "/console/keys",
+            "keys.html",
+            "/console/audit",
+            "audit.html");
 
     /** What the pages load. */
     private static final Set<String> PARTS = Set.of(
@@ -109,6 +114,10 @@ final class ConsolePages {
             "room.js",
             "room-actions.js",
             "namespace.js",
+            "namespace-form.js",
+            "page.js",
+            "keys.js",
+            "audit.js",
             "welcome.js",
             "chat.js",
             "centrifuge.js");
@@ -179,7 +188,7 @@ final class ConsolePages {
     private void state(ChannelHandlerContext context, FullHttpRequest request) {
         Operator operator;
         try {
-            operator = operator(context, request);
+            operator = operator(context, request, Caller::mayOperate);
         } catch (ReplicationException refused) {
             Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, ConsoleRequests.text(refused.error()));
             return;
@@ -205,7 +214,8 @@ final class ConsolePages {
         }
         Operator operator;
         try {
-            operator = operator(context, request);
+            operator = operator(
+                    context, request, target.path().equals(DRAIN) ? Caller::mayOperate : ConsolePages::maySignIn);
         } catch (ReplicationException refused) {
             return reply(HttpResponseStatus.UNAUTHORIZED, ConsoleRequests.text(refused.error()));
         }
@@ -263,8 +273,14 @@ final class ConsolePages {
         return CompletableFuture.completedFuture(new ConsoleReply(status, text));
     }
 
-    /** @throws ReplicationException unless the sender may operate the cluster */
-    private Operator operator(ChannelHandlerContext context, FullHttpRequest request) {
+    /** The console asks no hook, so it is not for the users of an application. */
+    private static @Nullable Error maySignIn(Caller caller) {
+        return caller.isService() ? caller.problem() : caller.mayManage(caller.tenant());
+    }
+
+    /** @throws ReplicationException unless the sender passes the check */
+    private Operator operator(
+            ChannelHandlerContext context, FullHttpRequest request, Function<Caller, @Nullable Error> check) {
         String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
         String address =
                 context.channel().remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
@@ -273,7 +289,7 @@ final class ConsolePages {
             caller.keepAddress(context.channel().remoteAddress());
         }
         Operator operator = new Operator(caller, address, Objects.requireNonNullElse(authorization, ""));
-        operator.require(Caller::mayOperate);
+        operator.require(check);
         return operator;
     }
 

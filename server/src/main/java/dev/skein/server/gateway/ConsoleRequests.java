@@ -30,6 +30,11 @@ final class ConsoleRequests {
     CompletableFuture<ConsoleReply> answer(
             ChannelHandlerContext context, FullHttpRequest request, String name, Operator operator) {
         byte[] body = ByteBufUtil.getBytes(request.content());
+        if (name.startsWith(ConsoleApi.ADMIN)) {
+            return api.admin(name, body, operator)
+                    .thenApply(response ->
+                            new ConsoleReply(response.status(), response.body().toStringUtf8()));
+        }
         return CompletableFuture.completedFuture(body)
                 .thenCompose(json -> name.equals(ConsoleApi.TAIL)
                         ? tail(context, request, json, operator)

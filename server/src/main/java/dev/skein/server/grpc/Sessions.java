@@ -70,7 +70,7 @@ final class Sessions {
         }
         parts.open().add(session);
         session.loop().execute(() -> {
-            if (!session.ended && registry.charge(session, Caller.shareOf(caller), Caller.connectionsMaxOf(caller))) {
+            if (!session.ended && registry.charge(session, caller)) {
                 session.begin();
                 parts.open().redirectIfRefusing(session);
             }

@@ -19,6 +19,7 @@ import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.rpc.DecodedSize;
 import dev.skein.wire.ChangeKinds;
@@ -244,7 +245,8 @@ final class UserPublisher {
             return questions.stream()
                     .map(Question::message)
                     .anyMatch(message -> section.getEphemeral()
-                            || message.getHeadersCount() > 0
+                            || message.getHeadersCount()
+                                    > (TraceParents.of(message).isPresent() ? 1 : 0)
                             || !message.getKey().isEmpty()
                             || message.getTtlMs() != 0);
         }

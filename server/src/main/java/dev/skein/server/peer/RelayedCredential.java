@@ -24,12 +24,10 @@ public record RelayedCredential(String authorization, String address) {
     /** Makes a unary call. The future fails with the call's status. */
     public <Q extends MessageLite, A> CompletableFuture<A> call(
             Channel storageNode, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        Metadata headers = new Metadata();
+        Metadata headers = headers();
         headers.put(RelayHeaders.METHOD, method.getFullMethodName());
         headers.put(RelayHeaders.ADDRESS, address);
-        if (!authorization.isEmpty()) {
-            headers.put(RelayHeaders.AUTHORIZATION, authorization);
-        }
+
         var stub = GatewaysGrpc.newStub(storageNode)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -41,6 +39,15 @@ public record RelayedCredential(String authorization, String address) {
                     requests.onCompleted();
                 })
                 .thenApply(frame -> method.parseResponse(frame.getMessage().newInput()));
+    }
+
+    /** As a client would send it. */
+    public Metadata headers() {
+        Metadata headers = new Metadata();
+        if (!authorization.isEmpty()) {
+            headers.put(RelayHeaders.AUTHORIZATION, authorization);
+        }
+        return headers;
     }
 
     @Override

@@ -14,10 +14,12 @@ import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceContents;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.NamespaceUsage;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.admin.RequiredHook;
 import dev.skein.client.admin.StopCheck;
 import dev.skein.client.internal.core.Failures;
+import dev.skein.core.ChannelName;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditGrpc;
@@ -31,6 +33,8 @@ import dev.skein.proto.admin.v1.DeleteNamespaceResponse;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.DumpReplicaRequest;
+import dev.skein.proto.admin.v1.GetUsageRequest;
+import dev.skein.proto.admin.v1.GetUsageResponse;
 import dev.skein.proto.admin.v1.ListChannelsRequest;
 import dev.skein.proto.admin.v1.ListChannelsResponse;
 import dev.skein.proto.admin.v1.ListKeysRequest;
@@ -300,6 +304,29 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<Void> revokeSubject(String subject) {
         return revoke(TokenRevocation.newBuilder().setSubject(subject));
+    }
+
+    @Override
+    public CompletableFuture<Void> revokeSubject(String namespace, String subject) {
+        ChannelName.checkNamespace(namespace);
+        // A node of an earlier release would ignore the namespace, and ban the user in all. It fails this call.
+        return usage(namespace)
+                .thenCompose(_ -> revoke(
+                        TokenRevocation.newBuilder().setNamespace(namespace).setSubject(subject)));
+    }
+
+    @Override
+    public CompletableFuture<List<NamespaceUsage>> usage() {
+        return usage("");
+    }
+
+    private CompletableFuture<List<NamespaceUsage>> usage(String namespace) {
+        var request = GetUsageRequest.newBuilder().setNamespace(namespace).build();
+        return this.<GetUsageResponse>send(
+                        true, (channel, millis, answer) -> stub(channel, millis).getUsage(request, answer))
+                .thenApply(response -> response.getNamespacesList().stream()
+                        .map(QuotaValues::usage)
+                        .toList());
     }
 
     private CompletableFuture<Void> revoke(TokenRevocation.Builder revocation) {

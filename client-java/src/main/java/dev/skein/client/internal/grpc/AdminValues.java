@@ -5,6 +5,7 @@ import dev.skein.client.admin.EdgeOptions;
 import dev.skein.client.admin.FsyncMode;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
+import dev.skein.client.admin.NamespaceQuota;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Presence;
@@ -56,6 +57,9 @@ final class AdminValues {
         if (!spec.rooms().equals(RoomOptions.none())) {
             wire.setRooms(RoomValues.rooms(spec.rooms()));
         }
+        if (!spec.quota().equals(NamespaceQuota.none())) {
+            wire.setQuota(QuotaValues.quota(spec.quota()));
+        }
         return wire.build();
     }
 
@@ -86,6 +90,9 @@ final class AdminValues {
         }
         if (!change.presenceChange().equals(PresenceChange.none())) {
             copy(change.presenceChange(), request.getPresenceChangeBuilder());
+        }
+        if (!change.quota().equals(NamespaceQuota.none())) {
+            request.setQuota(QuotaValues.quota(change.quota()));
         }
         if (!change.rooms().equals(RoomOptions.none())) {
             request.setRooms(RoomValues.rooms(change.rooms()));
@@ -128,7 +135,8 @@ final class AdminValues {
                         spec.getRegionsList(),
                         spec.getAutoHome(),
                         spec.getChanges(),
-                        RoomValues.rooms(spec.getRooms())),
+                        RoomValues.rooms(spec.getRooms()),
+                        QuotaValues.quota(spec.getQuota())),
                 namespace.getVersion(),
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()

@@ -5,9 +5,12 @@ import dev.skein.client.erasure.ErasureReport;
 import dev.skein.client.erasure.UserErasureReport;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.EraseRequest;
 import dev.skein.proto.admin.v1.EraseResponse;
 import dev.skein.proto.admin.v1.ErasureGrpc;
+import dev.skein.proto.admin.v1.GetUsageRequest;
+import dev.skein.proto.admin.v1.GetUsageResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,7 +47,7 @@ public final class ErasureRequests implements Erasure {
     public CompletableFuture<UserErasureReport> eraseUser(
             String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress) {
         Checks.check(!timeout.isNegative(), "timeout", timeout, "0 or more");
-        UserErasureSteps steps = new UserErasureSteps(calls, user, timeout, progress, new CompletableFuture<>());
+        UserErasureSteps steps = new UserErasureSteps(calls, "", user, timeout, progress, new CompletableFuture<>());
         steps.next(cursor, System.nanoTime());
         return steps.result();
     }
@@ -108,5 +111,29 @@ public final class ErasureRequests implements Erasure {
             CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(this::poll);
         }
+    }
+
+    @Override
+    public CompletableFuture<UserErasureReport> eraseUserIn(
+            String namespace, String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress) {
+        ChannelName.checkNamespace(namespace);
+        Checks.check(!timeout.isNegative(), "timeout", timeout, "0 or more");
+        UserErasureSteps steps =
+                new UserErasureSteps(calls, namespace, user, timeout, progress, new CompletableFuture<>());
+        // A node of an earlier release would ignore the namespace, and erase the user in all. It fails this call.
+        var usage = GetUsageRequest.newBuilder().setNamespace(namespace).build();
+        var _ = calls.<GetUsageResponse>send(
+                        true,
+                        (via, millis, answer) -> AdminGrpc.newStub(via)
+                                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                                .getUsage(usage, answer))
+                .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        steps.next(cursor, System.nanoTime());
+                    } else {
+                        steps.result().completeExceptionally(failure);
+                    }
+                });
+        return steps.result();
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 /** Drives the erasure of a user, one request at a time. Cancelling the result ends it. */
 record UserErasureSteps(
         AdminCalls calls,
+        String namespace,
         String user,
         Duration timeout,
         Consumer<UserErasureReport> progress,
@@ -23,8 +24,11 @@ record UserErasureSteps(
         if (result.isDone()) {
             return;
         }
-        EraseUserRequest request =
-                EraseUserRequest.newBuilder().setUser(user).setCursor(cursor).build();
+        EraseUserRequest request = EraseUserRequest.newBuilder()
+                .setNamespace(namespace)
+                .setUser(user)
+                .setCursor(cursor)
+                .build();
         calls.<EraseUserResponse>send(
                         true,
                         (via, millis, answer) -> ErasureGrpc.newStub(via)

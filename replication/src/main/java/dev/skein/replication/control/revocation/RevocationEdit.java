@@ -24,6 +24,9 @@ public final class RevocationEdit {
     /** A million ids overfill a bucket with a probability below one in a million. All buckets hold 3.1 million. */
     private static final int BUCKET_TOKEN_IDS_MAX = 48;
 
+    /** About 50,000 entries of one namespace fit. It leaves most of each bucket to the others. */
+    private static final int BUCKET_OF_NAMESPACE_MAX = 8;
+
     private final RevocationTable.Builder table;
     private final long stamp;
     private final long nowMs;
@@ -42,12 +45,16 @@ public final class RevocationEdit {
         state.getTokenRevocationsList().forEach(this::add);
     }
 
-    /** Whether a revocation is within the limit. Only token ids are limited, so that a ban is always possible. */
+    /** Whether a revocation is within the limits. A ban in the whole cluster is always possible. */
     public boolean fits(TokenRevocation wanted) {
+        boolean isScoped = !wanted.getNamespace().isEmpty();
         long others = unexpired(bucketOf(wanted)).stream()
-                .filter(each -> !each.getTokenId().isEmpty() && !isSame(each, wanted))
+                .filter(each -> each.getNamespace().equals(wanted.getNamespace()) && !isSame(each, wanted))
+                .filter(each -> isScoped || !each.getTokenId().isEmpty())
                 .count();
-        return wanted.getTokenId().isEmpty() || others < BUCKET_TOKEN_IDS_MAX;
+        return isScoped
+                ? others < BUCKET_OF_NAMESPACE_MAX
+                : wanted.getTokenId().isEmpty() || others < BUCKET_TOKEN_IDS_MAX;
     }
 
     /** Adds a revocation. It never narrows or shortens an earlier one of the same name. */
@@ -83,7 +90,7 @@ public final class RevocationEdit {
 
     /** Copies only the fields that apply, so that a caller's unknown fields take no space. */
     private TokenRevocation.Builder dated(TokenRevocation wanted) {
-        TokenRevocation.Builder entry = TokenRevocation.newBuilder();
+        TokenRevocation.Builder entry = TokenRevocation.newBuilder().setNamespace(wanted.getNamespace());
         long before = wanted.getBeforeMs() == 0 ? nowMs : wanted.getBeforeMs();
         if (!wanted.getSubject().isEmpty()) {
             return entry.setSubject(wanted.getSubject()).setBeforeMs(before).setUntilMs(after(before, KEPT_MS));
@@ -116,12 +123,13 @@ public final class RevocationEdit {
 
     private int bucketOf(TokenRevocation entry) {
         String name = entry.getTokenId() + entry.getSubject() + entry.getErasedUser();
-        return Revocations.bucketOf(table, name.isEmpty() ? entry.getKeyId() : name);
+        return Revocations.bucketOf(table, entry.getNamespace() + (name.isEmpty() ? entry.getKeyId() : name));
     }
 
     private static boolean isSame(TokenRevocation one, TokenRevocation other) {
         return one.getTokenId().equals(other.getTokenId())
                 && one.getSubject().equals(other.getSubject())
+                && one.getNamespace().equals(other.getNamespace())
                 && one.getKeyId().equals(other.getKeyId())
                 && one.getErasedUser().equals(other.getErasedUser());
     }

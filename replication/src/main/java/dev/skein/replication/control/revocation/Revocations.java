@@ -58,25 +58,35 @@ public final class Revocations {
         return state.hasRevocations() ? state.getRevocations() : EMPTY;
     }
 
-    /** Whether the token with this {@code jti} is revoked. */
+    /** Whether the token with this {@code jti} is revoked in the whole cluster. */
     public boolean hasToken(String id) {
-        return find(id, TokenRevocation::getTokenId) != null;
+        return hasToken("", id);
     }
 
-    /** Whether a credential that a user got at this time is revoked. */
+    /** The same in one namespace. */
+    public boolean hasToken(String namespace, String id) {
+        return find(namespace, id, TokenRevocation::getTokenId) != null;
+    }
+
+    /** Whether a credential that a user got at this time is revoked in the whole cluster. */
     public boolean hasSubject(String subject, long issuedMs) {
-        TokenRevocation ban = find(subject, TokenRevocation::getSubject);
+        return hasSubject("", subject, issuedMs);
+    }
+
+    /** The same in one namespace. */
+    public boolean hasSubject(String namespace, String subject, long issuedMs) {
+        TokenRevocation ban = find(namespace, subject, TokenRevocation::getSubject);
         return ban != null && issuedMs < ban.getBeforeMs();
     }
 
     /** Whether the API key with this id was revoked at feature level 7 or later. */
     public boolean hasKey(String id) {
-        return find(id, TokenRevocation::getKeyId) != null;
+        return find("", id, TokenRevocation::getKeyId) != null;
     }
 
     /** Whether a revocation at feature level 9 or later has removed the API key with this id. */
     public boolean hasRemovedKey(String id) {
-        TokenRevocation revoked = find(id, TokenRevocation::getKeyId);
+        TokenRevocation revoked = find("", id, TokenRevocation::getKeyId);
         return revoked != null && revoked.getBeforeMs() != 0;
     }
 
@@ -128,10 +138,10 @@ public final class Revocations {
         }
     }
 
-    private @Nullable TokenRevocation find(String name, Function<TokenRevocation, String> field) {
+    private @Nullable TokenRevocation find(String namespace, String name, Function<TokenRevocation, String> field) {
         if (!name.isEmpty()) {
-            for (TokenRevocation each : read(table, bucketOf(table, name))) {
-                if (field.apply(each).equals(name)) {
+            for (TokenRevocation each : read(table, bucketOf(table, namespace + name))) {
+                if (field.apply(each).equals(name) && each.getNamespace().equals(namespace)) {
                     return each;
                 }
             }

@@ -8,6 +8,7 @@ import dev.skein.replication.shard.row.RecentRows;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.HeadBatch;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayDeque;
@@ -49,6 +50,9 @@ public final class ChannelTable {
 
     /** The entry's runs, one for each channel. */
     private final List<RunBuilder> ofEntry = new ArrayList<>();
+
+    /** By how much the heads in memory differ from those in the store. */
+    private long unsettledBytes;
 
     public ChannelTable(PendingWrites writes, Progress progress) {
         this.writes = writes;
@@ -156,12 +160,31 @@ public final class ChannelTable {
      */
     public void append(RunBuilder run, int section, int ordinal, int bytes) {
         run.head.lastSerial++;
-        run.head.bytes += bytes;
+        addBytes(run.head, bytes);
         progress.shardSerial++;
         run.add(section, ordinal, bytes, progress.shardSerial);
         if (MessageDetails.recordsSizes(progress)) {
             run.details().addSize(bytes);
         }
+    }
+
+    void addBytes(ChannelHead head, long bytes) {
+        head.bytes += bytes;
+        unsettledBytes += bytes;
+        if (progress.storedBytes >= 0) {
+            progress.storedBytes += bytes;
+        }
+    }
+
+    /** Reads every head once. From then on, {@link Progress#storedBytes} follows them. */
+    public void countStoredBytes() {
+        long bytes = unsettledBytes;
+        try (Cursor rows = writes.beforeBatch().ascending(Keys.start(Keys.HEADS), Keys.end(Keys.HEADS))) {
+            while (rows.next()) {
+                bytes += ChannelHead.read(rows.key(), rows.value(), false).bytes;
+            }
+        }
+        progress.storedBytes = bytes;
     }
 
     /** Notes the time to live, if any, of a message of the present entry. Call it in serial order. */
@@ -228,7 +251,7 @@ public final class ChannelTable {
     void trim(ChannelHead head, long lastSerial, long bytes, long index, long timeMillis) {
         takeOldest(head);
         head.firstSerial = lastSerial + 1;
-        head.bytes -= bytes;
+        addBytes(head, -bytes);
         head.trimmedTime = timeMillis;
         if (head.postedFrom == 0) {
             head.trimmedIndex = index;
@@ -252,6 +275,7 @@ public final class ChannelTable {
             heads.settle(write);
         }
         writes.changeHeads(batch);
+        unsettledBytes = 0;
     }
 
     private static void takeOldest(ChannelHead head) {

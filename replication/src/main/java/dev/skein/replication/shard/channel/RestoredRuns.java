@@ -130,7 +130,7 @@ public final class RestoredRuns {
 
     private void index(ChannelHead head, Run run) {
         head.lastSerial = run.lastSerial();
-        head.bytes += run.bytes();
+        channels.addBytes(head, run.bytes());
         if (run.expires()) {
             head.marks = head.marks.withLastExpiring(run.lastSerial());
         }

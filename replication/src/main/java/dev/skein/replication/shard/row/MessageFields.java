@@ -47,6 +47,11 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
         return has(CHANGE_TAG, section, ordinal, section.reader());
     }
 
+    public static boolean hasHeaders(SectionView section, int ordinal, WireReader reader) {
+        return has(
+                MessageBody.HEADERS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED, section, ordinal, reader);
+    }
+
     /** Whether a user chose the message's id. */
     public static boolean hasIdByUser(SectionView section, int ordinal, WireReader reader) {
         return has(MessageBody.ID_BY_USER_FIELD_NUMBER << 3, section, ordinal, reader);

@@ -46,6 +46,10 @@ public final class PendingWrites implements StoreReader, StoreChanges {
         appended.add(value);
     }
 
+    public StoreReader beforeBatch() {
+        return store;
+    }
+
     /** Sets the changed heads once the batch is complete. Reads do not find them here. */
     public void changeHeads(HeadBatch changed) {
         heads = changed;

@@ -63,6 +63,9 @@ public final class Progress {
     /** Oldest first; immutable. Unlike the ancestors, it has the epochs of which no entry was known to be committed. */
     public List<ShardRecovery> recoveries = List.of();
 
+    /** The sum of the heads' bytes, from feature level 9 on; negative before. */
+    public long storedBytes = -1;
+
     public static Progress of(StoreReader store) {
         return read(store.get(Keys.meta()));
     }
@@ -124,16 +127,19 @@ public final class Progress {
         if (hasLateFields()) {
             row.number(expiryWatermark);
         }
-        if (!recoveries.isEmpty()) {
+        if (!recoveries.isEmpty() || storedBytes >= 0) {
             row.number(recoveries.size());
             recoveries.forEach(
                     each -> row.fixed(each.getEpoch()).number(each.getTimeMs()).number(each.getKeptUntilMs()));
+        }
+        if (storedBytes >= 0) {
+            row.number(storedBytes);
         }
     }
 
     /** Whether the row reaches beyond the ancestors, and so needs all the optional fields before that. */
     private boolean hasLateFields() {
-        return expiryWatermark != 0 || !recoveries.isEmpty();
+        return expiryWatermark != 0 || !recoveries.isEmpty() || storedBytes >= 0;
     }
 
     private void readDeletionState(RowReader reader) {
@@ -160,6 +166,7 @@ public final class Progress {
                     .build());
         }
         recoveries = List.copyOf(recorded);
+        storedBytes = reader.hasMore() ? reader.number() : -1;
     }
 
     public AppliedPoint point() {

@@ -6,6 +6,7 @@ import dev.skein.proto.admin.v1.Permission;
 import dev.skein.server.config.CapabilityRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What a credential allows. Whatever no capability names is denied. Immutable. */
 public final class Capabilities {
@@ -13,10 +14,12 @@ public final class Capabilities {
     private final List<Entry> entries;
 
     private final List<Capability> list;
+    private final String tenant;
 
     private Capabilities(List<Entry> entries, List<Capability> list) {
         this.list = List.copyOf(list);
         this.entries = List.copyOf(entries);
+        this.tenant = CapabilityRules.tenantOf(list);
     }
 
     /**
@@ -77,6 +80,19 @@ public final class Capabilities {
     /** Whether anything is allowed in a namespace. */
     public boolean reach(String namespace) {
         return entries.stream().anyMatch(entry -> entry.channels.reaches(namespace));
+    }
+
+    /** The namespace that all capabilities are in; empty if there is no such one. */
+    public String tenant() {
+        return tenant;
+    }
+
+    /** The namespaces that the capabilities name. The pattern {@code *} names none. */
+    public Stream<String> named() {
+        return entries.stream()
+                .map(entry -> entry.channels.namespace())
+                .filter(name -> !name.isEmpty())
+                .distinct();
     }
 
     public static int bit(Permission permission) {

@@ -41,6 +41,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Validates changes of consumer groups, and commits them to the control group. Thread-safe; never blocks. */
 public final class GroupsService extends GroupsGrpc.GroupsImplBase {
@@ -84,7 +85,10 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         Reply.blocking(
                 caller,
                 () -> ListGroupsResponse.newBuilder()
-                        .addAllGroups(request.getWithLag() ? groups.list().join() : definitions())
+                        .addAllGroups(
+                                request.getWithLag()
+                                        ? groups.list(listed(request)).join()
+                                        : definitions(listed(request)))
                         .build());
     }
 
@@ -237,8 +241,13 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         return GroupRules.redacted(changed);
     }
 
-    private List<GroupDescription> definitions() {
+    private static Predicate<ConsumerGroup> listed(ListGroupsRequest request) {
+        return group -> request.getNamespace().isEmpty() || group.getNamespace().equals(request.getNamespace());
+    }
+
+    private List<GroupDescription> definitions(Predicate<ConsumerGroup> wanted) {
         return groups.state().getGroupsList().stream()
+                .filter(wanted)
                 .map(group -> GroupDescription.newBuilder()
                         .setGroup(GroupRules.redacted(group))
                         .build())

@@ -12,15 +12,15 @@ import dev.skein.proto.admin.v1.RevokeTokensRequest;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
-import dev.skein.replication.ReplicationException;
+import dev.skein.server.peer.AdminCalls;
 import dev.skein.server.peer.ControlWatch;
-import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.RelayHeaders;
 import dev.skein.server.peer.RelayedCredential;
 import dev.skein.server.runtime.rpc.RpcPolicies;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -29,14 +29,17 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * Serves the admin RPCs on a gateway's client port by passing their bytes to a storage node, with flow control in both
  * directions. It knows no RPC by name, so a gateway also relays those of a later release. Thread-safe.
  */
-public final class AdminRelay extends HandlerRegistry {
+public final class AdminRelay extends HandlerRegistry implements AdminCalls {
 
     /** How long a response waits until this gateway has the control state that the call produced. */
     private static final long CATCH_UP_MILLIS_MAX = 2_000;
@@ -96,14 +99,25 @@ public final class AdminRelay extends HandlerRegistry {
                 .getMethod(name);
     }
 
-    /** Makes a call of the console at a storage node, which checks and audits the operator's credential. */
+    /** The response waits until this gateway has the call's effect, so that a new key works here at once. */
+    @Override
     public <Q extends MessageLite, A> CompletableFuture<A> call(
-            MethodDescriptor<Q, A> method, Q request, String authorization, String address) {
-        return new RelayedCredential(authorization, address)
-                .call(storageNode(), method, request, CALL_TIMEOUT)
-                .exceptionally(failure -> {
-                    throw new ReplicationException(PeerErrors.ofWrite(failure));
-                });
+            MethodDescriptor<Q, A> method, Q request, RelayedCredential credential) {
+        AtomicReference<Metadata> headers = new AtomicReference<>(new Metadata());
+        Channel node = ClientInterceptors.intercept(
+                storageNode(), MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()));
+        return credential
+                .call(node, method, request, CALL_TIMEOUT)
+                .thenCompose(response ->
+                        caughtUp(Objects.requireNonNull(headers.get())).thenApply(_ -> response));
+    }
+
+    /** Never fails. */
+    private CompletableFuture<Boolean> caughtUp(Metadata received) {
+        String version = received.get(RelayHeaders.CONTROL_VERSION);
+        return watch.reached(version == null ? 0 : Long.parseLong(version))
+                .orTimeout(CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .handle((_, late) -> late == null);
     }
 
     /** Relays a revocation that did not arrive as an RPC. */
@@ -226,11 +240,9 @@ public final class AdminRelay extends HandlerRegistry {
 
             /** A client that has created a namespace or revoked a key through this gateway sees the effect here. */
             private void afterCatchUp(Metadata received, Runnable next) {
-                String version = received.get(RelayHeaders.CONTROL_VERSION);
+                CompletableFuture<Boolean> ready = caughtUp(received);
                 received.discardAll(RelayHeaders.CONTROL_VERSION);
-                watch.reached(version == null ? 0 : Long.parseLong(version))
-                        .orTimeout(CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                        .whenComplete((reached, late) -> next.run());
+                var _ = ready.thenRun(next);
             }
         }
     }

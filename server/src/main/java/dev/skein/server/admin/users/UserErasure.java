@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -24,6 +26,7 @@ import dev.skein.proto.replication.v1.EraseOnNodeRequest;
 import dev.skein.proto.replication.v1.UserErasureCursor;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.control.RevocationRules;
 import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
@@ -101,8 +104,11 @@ public final class UserErasure {
 
     private final Parts parts;
     private final String user;
-    private final String actor;
-    private final String address;
+
+    /** Empty for the whole cluster. */
+    private final String scope;
+
+    private final @Nullable Caller caller;
     private final boolean begins;
     private final UserErasureCursor.Builder cursor;
     private final UserMessages messages;
@@ -110,12 +116,20 @@ public final class UserErasure {
     private final long startNanos;
 
     private UserErasure(Parts parts, EraseUserRequest request, @Nullable Caller caller) {
-        Error denied = caller == null ? null : caller.mayEraseUsers();
+        this.scope = caller == null ? request.getNamespace() : caller.scope(request.getNamespace());
+        if (!scope.isEmpty()) {
+            ChannelName.checkNamespace(scope);
+        }
+        Error denied = caller == null ? null : caller.mayEraseUsers(scope);
         if (denied != null) {
             throw new ReplicationException(denied);
         }
         ControlState state = parts.messaging.parts().replication().control();
         FeatureGate.requireServing(state);
+        if (!scope.isEmpty()) {
+            FeatureGate.require(state, FeatureLevel.SAFE_DEFAULTS, "an erasure in one namespace");
+            NamespaceLifecycle.require(state, scope);
+        }
         int bytes = request.getUserBytes().size();
         Checks.check(
                 bytes >= 1 && bytes <= Limits.AUTHOR_BYTES_MAX,
@@ -124,19 +138,20 @@ public final class UserErasure {
                 "1 to " + Limits.AUTHOR_BYTES_MAX);
         this.parts = parts;
         this.user = request.getUser();
-        this.actor = caller == null ? "" : caller.holder();
-        this.address = caller == null ? "" : caller.address();
+        this.caller = caller;
         this.begins = request.getCursor().isEmpty();
-        this.cursor = parse(request);
+        this.cursor = parse(request, scope);
         this.messages = new UserMessages(parts.messaging, user);
         this.namespaces = state.getNamespacesList().stream()
+                .filter(namespace -> scope.isEmpty() || name(namespace).equals(scope))
                 .sorted(Comparator.comparing(UserErasure::name))
                 .toList();
         this.startNanos = parts.messaging.parts().time().nanoTime();
     }
 
-    private static UserErasureCursor.Builder parse(EraseUserRequest request) {
-        int checksum = Hashing.crc32c().hashString(request.getUser(), UTF_8).asInt();
+    private static UserErasureCursor.Builder parse(EraseUserRequest request, String scope) {
+        int checksum =
+                Hashing.crc32c().hashString(scope + request.getUser(), UTF_8).asInt();
         try {
             UserErasureCursor cursor =
                     UserErasureCursor.parseFrom(Base64.getUrlDecoder().decode(request.getCursor()));
@@ -159,7 +174,10 @@ public final class UserErasure {
     }
 
     private void lockOut() {
-        TokenRevocation all = TokenRevocation.newBuilder().setSubject(user).build();
+        TokenRevocation all = TokenRevocation.newBuilder()
+                .setSubject(user)
+                .setNamespace(scope)
+                .build();
         String problem = RevocationRules.problem(all);
         if (problem == null) {
             parts.revoke.apply(all).join();
@@ -168,6 +186,7 @@ public final class UserErasure {
         }
         var disconnect = SteerSessionsRequest.newBuilder()
                 .setUser(user)
+                .setNamespace(scope)
                 .setDisconnect(
                         DisconnectOrder.newBuilder().setCode(DISCONNECT_CODE).setReason("force disconnect"))
                 .build();
@@ -199,7 +218,7 @@ public final class UserErasure {
     /** Backups copy the record, so that restoring an earlier state does not bring the user back. */
     private void recordErasure() {
         ControlCommand.Builder command = ControlCommand.newBuilder();
-        command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(user));
+        command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(scope, user));
         parts.control.propose(command).join();
     }
 
@@ -304,8 +323,10 @@ public final class UserErasure {
     }
 
     private <T> T audited(String details, Supplier<CompletableFuture<T>> work) {
+        String address = caller == null ? "" : caller.address();
+        String where = scope.isEmpty() ? "" : " namespace=" + scope;
         return parts.audit
-                .record(new Audit.Action(actor, address, "user.erase", user, details), work)
+                .record(Audit.Action.of(caller, address, "user.erase", user, details + where), work)
                 .join();
     }
 

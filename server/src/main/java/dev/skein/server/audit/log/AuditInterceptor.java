@@ -72,8 +72,7 @@ public final class AuditInterceptor implements ServerInterceptor {
     public void denied(ServerCall<?, ?> call, Caller caller, Error error) {
         RpcPolicies.ofAdmin(call.getMethodDescriptor())
                 .filter(RpcPolicy::isAudited)
-                .ifPresent(rpc ->
-                        log.denied(new Audit.Action(caller.holder(), address(call), rpc.action(), "", ""), error));
+                .ifPresent(rpc -> log.denied(Audit.Action.of(caller, address(call), rpc.action(), "", ""), error));
     }
 
     @Override
@@ -203,8 +202,8 @@ public final class AuditInterceptor implements ServerInterceptor {
         }
 
         private Audit.Action action(Message message) {
-            return new Audit.Action(
-                    caller == null ? "" : caller.holder(),
+            return Audit.Action.of(
+                    caller,
                     address(this),
                     rpc.actionOf(message),
                     MessageText.target(message),

@@ -21,6 +21,7 @@ import dev.skein.server.config.NodeConfig;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Reply;
+import dev.skein.server.runtime.JsonLogs;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.wire.Errors;
 import io.grpc.BindableService;
@@ -196,14 +197,16 @@ public final class AuditLog implements Audit, AutoCloseable {
     private CompletableFuture<Void> finish(long number, AuditRecord.Builder record, String result) {
         record.setResult(cut(result, TEXT_CHARS_MAX));
         recorded.mark();
-        log.info(
-                "{} {} [{}] by {} from {}: {}",
-                record.getAction(),
-                record.getTarget(),
-                record.getDetails(),
-                record.getActor().isEmpty() ? "anonymous" : record.getActor(),
-                record.getAddress(),
-                record.getResult());
+        log.atInfo()
+                .addKeyValue(JsonLogs.NAMESPACE, record.getNamespace())
+                .log(
+                        "{} {} [{}] by {} from {}: {}",
+                        record.getAction(),
+                        record.getTarget(),
+                        record.getDetails(),
+                        record.getActor().isEmpty() ? "anonymous" : record.getActor(),
+                        record.getAddress(),
+                        record.getResult());
         return write(number, record.build());
     }
 
@@ -234,6 +237,7 @@ public final class AuditLog implements Audit, AutoCloseable {
                 .setActor(cut(action.actor(), NAME_CHARS_MAX))
                 .setAddress(cut(action.address(), NAME_CHARS_MAX))
                 .setAction(action.name())
+                .setNamespace(action.tenant())
                 .setTarget(cut(action.target(), NAME_CHARS_MAX))
                 .setDetails(cut(action.details(), TEXT_CHARS_MAX));
     }

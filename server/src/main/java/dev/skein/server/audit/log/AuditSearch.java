@@ -91,6 +91,7 @@ final class AuditSearch {
 
     private boolean matches(AuditRecord record) {
         return (request.getActor().isEmpty() || request.getActor().equals(record.getActor()))
+                && (request.getNamespace().isEmpty() || request.getNamespace().equals(record.getNamespace()))
                 && isOrBegins(record.getAction(), request.getAction(), '.')
                 && isOrBegins(record.getTarget(), request.getTarget(), ':');
     }

@@ -2,10 +2,13 @@ package dev.skein.server.consumer.webhook;
 
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.WebhookSpec;
+import dev.skein.server.config.SigningKey;
 import dev.skein.server.config.allow.AllowList;
 import dev.skein.server.config.allow.Destination;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.server.runtime.outbound.BackendClient;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -46,13 +49,18 @@ final class Endpoint {
                     new Outcome(Outcome.Kind.UNAVAILABLE, "node.webhooks.allow does not match the URL", 0));
         }
         long seconds = time.wallMillis() / 1_000;
-        Map<String, String> headers = Map.of(
+        Map<String, String> headers = new HashMap<>(Map.of(
                 "Content-Type", "application/json",
                 "webhook-id", batch.id(),
                 "webhook-timestamp", Long.toString(seconds),
                 "webhook-signature", signatures(batch, seconds),
                 "skein-delivery-count",
-                        Integer.toString(batch.items().get(0).delivery().getDeliveryCount()));
+                        Integer.toString(batch.items().get(0).delivery().getDeliveryCount())));
+        // A request has one parent. In a batch of several messages, each has its own among its headers.
+        if (batch.items().size() == 1) {
+            TraceParents.of(batch.items().getFirst().delivery().getMessage().getBody())
+                    .ifPresent(value -> headers.put(TraceParents.HEADER, value));
+        }
         return http.apply(new BackendClient.Request(
                         destination.uri(), headers, batch.body(), timeout, RESPONSE_BYTES_MAX, true))
                 .thenApply(result -> Outcome.of(result, time.wallMillis()));

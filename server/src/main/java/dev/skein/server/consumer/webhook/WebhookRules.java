@@ -2,6 +2,7 @@ package dev.skein.server.consumer.webhook;
 
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.WebhookSpec;
+import dev.skein.server.config.SigningKey;
 import dev.skein.server.config.allow.AllowList;
 import dev.skein.server.config.allow.Destination;
 import java.time.Duration;

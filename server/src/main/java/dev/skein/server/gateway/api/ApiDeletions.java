@@ -71,7 +71,7 @@ record ApiDeletions(EdgeParts parts) {
 
         return parts.audit()
                 .record(
-                        new Audit.Action(caller.holder(), caller.address(), action, request.getChannel(), details),
+                        Audit.Action.of(caller, caller.address(), action, request.getChannel(), details),
                         parts.deleter().prepare(caller, request))
                 .handleAsync(
                         (done, failure) -> failure == null

@@ -1,6 +1,8 @@
 package dev.skein.server.gateway.api;
 
 import com.google.protobuf.Message;
+import dev.skein.core.ChannelName;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
@@ -28,6 +30,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.PartialRead;
+import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.FoldedHistories;
@@ -71,15 +74,30 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> subscribe(Caller caller, ApiSubscribeRequest request) {
-        return operated(caller, () -> steering.subscribe(request));
+        return managed(
+                caller,
+                request.getNamespace(),
+                request.getChannel(),
+                scope -> steering.subscribe(
+                        request.toBuilder().setNamespace(scope).build()));
     }
 
     CompletableFuture<ApiAnswer> unsubscribe(Caller caller, ApiUnsubscribeRequest request) {
-        return operated(caller, () -> steering.unsubscribe(request));
+        return managed(
+                caller,
+                request.getNamespace(),
+                request.getChannel(),
+                scope -> steering.unsubscribe(
+                        request.toBuilder().setNamespace(scope).build()));
     }
 
     CompletableFuture<ApiAnswer> disconnect(Caller caller, ApiDisconnectRequest request) {
-        return operated(caller, () -> steering.disconnect(request));
+        return managed(
+                caller,
+                request.getNamespace(),
+                "",
+                scope -> steering.disconnect(
+                        request.toBuilder().setNamespace(scope).build()));
     }
 
     CompletableFuture<ApiAnswer> refresh(Caller caller, ApiRefreshRequest request) {
@@ -92,6 +110,24 @@ final class ApiMethods {
 
     CompletableFuture<ApiAnswer> info(Caller caller, ApiInfoRequest request) {
         return operated(caller, steering::info);
+    }
+
+    /** What a tenant's key may do too, with its own users and channels. */
+    private CompletableFuture<ApiAnswer> managed(
+            Caller caller, String named, String channel, Function<String, CompletableFuture<ApiAnswer>> call) {
+        String scope = caller.scope(named);
+        Error denied = caller.mayManage(scope);
+        if (denied == null && !scope.isEmpty()) {
+            denied = parts.shards().namespace(scope).isEmpty()
+                    ? parts.shards().unknown(scope)
+                    : parts.shards().lacksLevel(FeatureLevel.SAFE_DEFAULTS, "the sessions of one namespace");
+        }
+        if (denied == null && !channel.isEmpty()) {
+            String full = PrivateChannels.normalize(channel);
+            denied = caller.mayManage(
+                    full.contains(":") ? full.substring(0, full.indexOf(':')) : ChannelName.DEFAULT_NAMESPACE);
+        }
+        return denied == null ? call.apply(scope) : ApiAnswer.refused(denied);
     }
 
     /** What concerns the whole cluster. */

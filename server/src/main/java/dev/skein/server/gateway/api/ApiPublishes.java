@@ -26,6 +26,7 @@ import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.SectionView;
@@ -149,7 +150,10 @@ final class ApiPublishes {
     private CompletableFuture<ApiAnswer> one(Publisher publisher, Caller caller, ApiPublishRequest request) {
         SectionView section;
         try {
-            section = section(request, JsonFields.bytes("b64data", request.getData(), request.getB64Data()));
+            section = section(
+                    request,
+                    JsonFields.bytes("b64data", request.getData(), request.getB64Data()),
+                    caller.traceParent());
         } catch (IllegalArgumentException malformed) {
             return ApiAnswer.badRequest(String.valueOf(malformed.getMessage()));
         }
@@ -162,7 +166,7 @@ final class ApiPublishes {
         return answer;
     }
 
-    private static SectionView section(ApiPublishRequest request, ByteString payload) {
+    private static SectionView section(ApiPublishRequest request, ByteString payload, String traceParent) {
         MessageBody.Builder body = MessageBody.newBuilder()
                 .setPayload(payload)
                 .setKey(request.getKey())
@@ -183,6 +187,7 @@ final class ApiPublishes {
         request.getTagsMap()
                 .forEach((tag, value) ->
                         body.addHeaders(Header.newBuilder().setKey(tag).setValue(ByteString.copyFromUtf8(value))));
+        TraceParents.add(body, traceParent);
         return SectionView.of(Section.newBuilder()
                 .addChannels(ChannelMessages.newBuilder()
                         .setChannel(PrivateChannels.normalize(request.getChannel()))

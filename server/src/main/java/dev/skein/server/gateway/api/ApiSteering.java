@@ -85,8 +85,9 @@ final class ApiSteering {
         } catch (IllegalArgumentException malformed) {
             return ApiAnswer.badRequest(String.valueOf(malformed.getMessage()));
         }
-        return steer(
-                of(request.getUser(), request.getClient(), request.getSession()).setSubscribe(order));
+        return steer(of(request.getUser(), request.getClient(), request.getSession())
+                .setNamespace(request.getNamespace())
+                .setSubscribe(order));
     }
 
     CompletableFuture<ApiAnswer> unsubscribe(ApiUnsubscribeRequest request) {
@@ -94,6 +95,7 @@ final class ApiSteering {
         return refusal != null
                 ? refusal
                 : steer(of(request.getUser(), request.getClient(), request.getSession())
+                        .setNamespace(request.getNamespace())
                         .setUnsubscribe(UnsubscribeOrder.newBuilder().setChannel(request.getChannel())));
     }
 
@@ -114,6 +116,7 @@ final class ApiSteering {
                     + Farewell.REASON_BYTES_MAX + " bytes of text that is not JSON)");
         }
         return steer(of(request.getUser(), request.getClient(), request.getSession())
+                .setNamespace(request.getNamespace())
                 .setDisconnect(DisconnectOrder.newBuilder()
                         .setCode(code)
                         .setReason(reason)

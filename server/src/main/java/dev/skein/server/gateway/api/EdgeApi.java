@@ -38,7 +38,9 @@ import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.peer.RelayedCredential;
 import dev.skein.server.runtime.JsonText;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import io.netty.handler.codec.http.HttpRequest;
@@ -51,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -70,15 +73,18 @@ public final class EdgeApi {
     private static final String DISABLED = "the server API is off on this node: it needs node.access and an API key";
     private static final int METHOD_SHOWN_MAX = 64;
     private static final String BATCH = "batch";
+    private static final String ADMIN = "admin/";
 
     private static final byte[] NOTHING = {'{', '}'};
 
     private final EdgeParts parts;
+    private final AdminApi admin;
     private final Map<String, Method> methods = new HashMap<>();
     private final AtomicInteger unanswered = new AtomicInteger();
 
     public EdgeApi(EdgeSessions sessions, UserAdmin userAdmin) {
         this.parts = sessions.parts();
+        this.admin = new AdminApi(userAdmin.calls());
         ApiMethods api = new ApiMethods(sessions, Codecs.JSON);
         method("publish", ApiPublishRequest.getDefaultInstance(), api::publish);
         method("broadcast", ApiBroadcastRequest.getDefaultInstance(), api::broadcast);
@@ -127,6 +133,11 @@ public final class EdgeApi {
             return Optional.of(DISABLED);
         }
         String method = method(path);
+        if (method.startsWith(ADMIN)) {
+            return AdminApi.METHODS.containsKey(method.substring(ADMIN.length()))
+                    ? Optional.empty()
+                    : Optional.of(unknown(method.substring(ADMIN.length()), AdminApi.METHODS.keySet()));
+        }
         return path.equals(ROOT) || method.equals(BATCH) || methods.containsKey(method)
                 ? Optional.empty()
                 : Optional.of(unknown(method));
@@ -137,8 +148,12 @@ public final class EdgeApi {
     }
 
     private String unknown(String method) {
+        return unknown(method, methods.keySet());
+    }
+
+    private static String unknown(String method, Set<String> known) {
         String shown = method.length() > METHOD_SHOWN_MAX ? method.substring(0, METHOD_SHOWN_MAX) + "..." : method;
-        return Checks.text("method", shown, "one of " + String.join(", ", new TreeSet<>(methods.keySet())));
+        return Checks.text("method", shown, "one of " + String.join(", ", new TreeSet<>(known)));
     }
 
     /** The response to a request whose key is not accepted; empty if it is. Needs only the request's head. */
@@ -186,7 +201,8 @@ public final class EdgeApi {
             HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage, SocketAddress client) {
         AccessVerdict verdict = authenticate(request, target);
         if (verdict instanceof AccessVerdict.Refused refused) {
-            return CompletableFuture.completedFuture(unauthorized(refused));
+            return CompletableFuture.completedFuture(
+                    target.path().startsWith(PATH + ADMIN) ? AdminApi.refusal(refused.error()) : unauthorized(refused));
         }
         if (unanswered.incrementAndGet() > EdgeLimits.API_CALLS_MAX) {
             unanswered.decrementAndGet();
@@ -197,6 +213,7 @@ public final class EdgeApi {
         }
         Caller caller = parts.access().orElseThrow().caller(((AccessVerdict.Granted) verdict).grant(), usage);
         caller.keepAddress(client);
+        caller.keepTraceParent(request.headers().get(TraceParents.HEADER, ""));
         caller.keepAuthorization(
                 "apikey " + ApiKeyHeaders.offered(request, target).get(0));
         boolean byStatus = "transport".equalsIgnoreCase(request.headers().get("X-Centrifugo-Error-Mode"));
@@ -221,6 +238,12 @@ public final class EdgeApi {
             return commands(caller, ApiCommands.parse(body));
         }
         String method = method(path);
+        if (method.startsWith(ADMIN)) {
+            return admin.call(
+                    method.substring(ADMIN.length()),
+                    body,
+                    new RelayedCredential(caller.authorization(), caller.address()));
+        }
         byte[] text = body.length == 0 ? NOTHING : body;
         return method.equals(BATCH)
                 ? ApiBatch.parse(text)

@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.console;
 
-import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.StatusResponse;
@@ -9,7 +8,6 @@ import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
 import dev.skein.server.gateway.console.api.ConsoleApi;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +39,7 @@ public final class Console {
     private final ConsoleDrain drain;
     private final ConsoleApi api;
     private final TimeSource time;
-    private final Samples samples;
+    private final Samples samples = new Samples();
     private final Happenings happenings = new Happenings();
     private final Set<Consumer<String>> watchers = ConcurrentHashMap.newKeySet();
     private final AtomicInteger watching = new AtomicInteger();
@@ -68,38 +66,36 @@ public final class Console {
      * @param members what gossip knows of each node
      * @param drain drains nodes
      * @param api serves the channel and group pages
-     * @param metrics of this node
      */
     public Console(
             Supplier<StatusResponse> status,
             Supplier<List<MemberView>> members,
             ConsoleDrain drain,
             ConsoleApi api,
-            MetricRegistry metrics,
             TimeSource time) {
         this.status = status;
         this.members = members;
         this.drain = drain;
         this.api = api;
         this.time = time;
-        this.samples = new Samples(metrics);
     }
 
     /** Looks; called every {@link #LOOK_MILLIS} by one thread. */
     public void look() {
         long now = time.wallMillis();
-        boolean shown = read || !watchers.isEmpty();
+
         List<MemberView> known = members.get();
         if (isStatusDue(known)) {
             present = status.get();
             happenings.look(now, present);
         }
         NodeFigures figures = new NodeFigures(present, known);
-        samples.take(time.nanoTime(), figures.cluster(), shown);
+        samples.add(figures.cluster());
         Document document = new Document(present, known, figures);
-        Map<String, List<Double>> lines = samples.lines();
+        var lines = samples.lines();
         List<Happenings.Happening> events = happenings.newestFirst();
-        Supplier<String> written = Suppliers.memoize(() -> JSON.writeValueAsString(document.write(now, lines, events)));
+        Supplier<String> written =
+                Suppliers.memoize(() -> JSON.writeValueAsString(document.write(now, lines.get(), events)));
         text = written;
         watchers.forEach(watcher -> watcher.accept(written.get()));
     }

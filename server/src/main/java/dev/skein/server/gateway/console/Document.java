@@ -9,6 +9,7 @@ import dev.skein.proto.gossip.v1.MeasuredRtt;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state as the pages read it: maps and lists for JSON.
@@ -29,7 +31,11 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
 
     private static final double MICROS_A_MILLI = 1_000;
 
-    Map<String, Object> write(long nowMs, Map<String, List<Double>> lines, List<Happenings.Happening> happenings) {
+    /** The document goes to every open page once a second. */
+    private static final int NAMESPACES_LISTED_MAX = 24;
+
+    Map<String, Object> write(
+            long nowMs, Map<String, List<@Nullable Double>> lines, List<Happenings.Happening> happenings) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("timeMs", nowMs);
         document.put("cluster", status.getClusterName());
@@ -38,9 +44,28 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
         document.put("featureLevel", status.getFeatureLevel());
         document.put("regions", regions());
         document.put("links", links());
+        List<NamespaceStatus> namespaces = status.getNamespacesList();
+        document.put("namespaceCount", namespaces.size());
+        document.put(
+                "shards",
+                namespaces.stream().mapToInt(NamespaceStatus::getShards).sum());
+        document.put(
+                "shardsLed",
+                namespaces.stream().mapToInt(NamespaceStatus::getShardsLed).sum());
+        document.put(
+                "shardsLostWith",
+                namespaces.stream()
+                        .flatMap(each -> each.getRegionsList().stream())
+                        .collect(Collectors.groupingBy(
+                                LossForecast::getWhat, Collectors.summingInt(LossForecast::getShardsLost))));
         document.put(
                 "namespaces",
-                status.getNamespacesList().stream().map(Document::namespace).toList());
+                namespaces.stream()
+                        .sorted(Comparator.comparing((NamespaceStatus each) -> each.getShardsLed() == each.getShards())
+                                .thenComparing(NamespaceStatus::getGoalMet))
+                        .limit(NAMESPACES_LISTED_MAX)
+                        .map(Document::namespace)
+                        .toList());
         document.put("balancer", Moves.write(status.getBalancer()));
         document.put("lines", lines);
         document.put(

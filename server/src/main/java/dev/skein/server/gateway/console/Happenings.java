@@ -7,14 +7,20 @@ import dev.skein.proto.admin.v1.StatusResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** What has changed from one look to the next, as people say it. Used by one thread. */
 final class Happenings {
 
     private static final int KEPT = 200;
+
+    /** How many shards or namespaces one look names, so that a failover does not push out its cause. */
+    private static final int NAMED_MAX = 12;
+
     private static final String NOBODY = "nobody";
 
     private final ArrayDeque<Happening> happenings = new ArrayDeque<>();
@@ -42,7 +48,16 @@ final class Happenings {
         if (begun) {
             presentNodes.values().forEach(node -> compare(nowMs, nodes.get(node.getNode()), node));
             compareLeaders(nowMs, presentLeaders);
-            presentNamespaces.values().forEach(each -> compare(nowMs, namespaces.get(each.getName()), each));
+            List<NamespaceStatus> changed =
+                    presentNamespaces.values().stream().filter(this::isNews).toList();
+            changed.stream().limit(NAMED_MAX).forEach(each -> compare(nowMs, namespaces.get(each.getName()), each));
+            if (changed.size() > NAMED_MAX) {
+                add(
+                        nowMs,
+                        "goal",
+                        changed.stream().allMatch(NamespaceStatus::getGoalMet),
+                        (changed.size() - NAMED_MAX) + " more namespaces have changed");
+            }
         }
         begun = true;
         nodes = presentNodes;
@@ -81,10 +96,15 @@ final class Happenings {
         }
     }
 
+    private boolean isNews(NamespaceStatus now) {
+        NamespaceStatus before = namespaces.get(now.getName());
+        return before == null || before.getGoalMet() != now.getGoalMet();
+    }
+
     private void compare(long nowMs, NamespaceStatus before, NamespaceStatus now) {
         if (before == null) {
             add(nowMs, "goal", true, now.getName() + " exists, with " + now.getShards() + " shards");
-        } else if (before.getGoalMet() != now.getGoalMet()) {
+        } else {
             add(
                     nowMs,
                     "goal",
@@ -93,25 +113,27 @@ final class Happenings {
         }
     }
 
-    /** Shards of a namespace that went the same way are one thing. */
+    /** Shards that went the same way are one thing. */
     private void compareLeaders(long nowMs, Map<String, String> present) {
         Map<List<String>, List<String>> moves = new HashMap<>();
         present.forEach((group, leader) -> {
             String before = leaders.get(group);
             if (before != null && !before.equals(leader)) {
-                String namespace = group.substring(0, group.indexOf('/'));
-                moves.computeIfAbsent(List.of(namespace, before, leader), way -> new ArrayList<>())
+
+                moves.computeIfAbsent(List.of(before, leader), way -> new ArrayList<>())
                         .add(group);
             }
         });
         moves.forEach((way, groups) -> {
-            String what = groups.size() == 1 ? "shard " + groups.get(0) : groups.size() + " shards of " + way.get(0);
-            add(nowMs, "leader", !way.get(2).equals(NOBODY), what + ": " + way.get(1) + " → " + way.get(2));
+            String what = (groups.size() == 1 ? "shard " : "shards ")
+                    + groups.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                    + (groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "");
+            add(nowMs, "leader", !way.get(1).equals(NOBODY), what + ": " + way.get(0) + " → " + way.get(1));
         });
     }
 
     private static Map<String, String> leaders(StatusResponse status) {
-        Map<String, String> leaders = new TreeMap<>();
+        Map<String, String> leaders = new LinkedHashMap<>();
         for (NamespaceStatus namespace : status.getNamespacesList()) {
             for (ShardStatus shard : namespace.getShardStatusList()) {
                 String leader = shard.getLeader().isEmpty() ? NOBODY : shard.getLeader();

@@ -36,19 +36,21 @@ final class NodeFigures {
                 .sum();
     }
 
-    /** The sums over all nodes, by the name of their line in the charts. */
+    /** The figures of all nodes together, by the name of their line in the charts. */
     Map<String, Double> cluster() {
-        return Map.of(
-                "clusterPublishedPerSecond",
+        Map<String, Double> lines = Latencies.percentiles(vitals.values());
+        lines.put(
+                "publishedPerSecond",
                 vitals.values().stream()
                         .mapToDouble(NodeVitals::getPublishedPerSecond)
-                        .sum(),
-                "clusterDeliveredPerSecond",
+                        .sum());
+        lines.put(
+                "deliveredPerSecond",
                 vitals.values().stream()
                         .mapToDouble(NodeVitals::getDeliveredPerSecond)
-                        .sum(),
-                "clusterSessions",
-                (double) sessions);
+                        .sum());
+        lines.put("sessions", (double) sessions);
+        return lines;
     }
 
     /** The fields of one node. What the node does not report is 0 or empty. */
@@ -77,6 +79,7 @@ final class NodeFigures {
                 : reported.toBuilder()
                         .clearPublishedPerSecond()
                         .clearDeliveredPerSecond()
+                        .clearRecentTimes()
                         .build();
     }
 

@@ -29,6 +29,7 @@ public final class Vitals implements Supplier<NodeVitals> {
     private final TimeSource time;
     private final Meter published;
     private final Meter delivered;
+    private final Latencies latencies;
     private long lastNanos;
     private long lastPublished;
     private long lastDelivered;
@@ -40,6 +41,7 @@ public final class Vitals implements Supplier<NodeVitals> {
         this.time = time;
         this.published = metrics.meter("publish.messages");
         this.delivered = metrics.meter("deliver.messages");
+        this.latencies = new Latencies(metrics);
         this.lastNanos = time.nanoTime();
         this.latest = NodeVitals.newBuilder().setVersion(version).build();
     }
@@ -62,6 +64,8 @@ public final class Vitals implements Supplier<NodeVitals> {
                 .setCertificateExpiresMs(certificateExpiry())
                 .setPublishedPerSecond(rate(nowPublished - lastPublished, seconds))
                 .setDeliveredPerSecond(rate(nowDelivered - lastDelivered, seconds))
+                .clearRecentTimes()
+                .putAllRecentTimes(latencies.sample())
                 .build();
         lastNanos = now;
         lastPublished = nowPublished;

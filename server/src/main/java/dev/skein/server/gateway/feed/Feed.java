@@ -75,7 +75,7 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
     private final long openedNanos;
 
     /** Null where access isn't controlled, and until the connect hook has admitted the client. */
-    private @Nullable Caller caller;
+    private volatile @Nullable Caller caller;
 
     /** When the subscribe hook's approval expires, in wall-clock milliseconds. */
     private long expiresMs = Long.MAX_VALUE;
@@ -170,6 +170,12 @@ public final class Feed implements Outlet, Live, UserStreams.Stream {
                 .setDemand(Long.MAX_VALUE)
                 .build();
         source = parts.fanout().open(subscribe, loop, this, this::refuse);
+    }
+
+    @Override
+    public boolean names(String namespace) {
+        Caller admitted = caller;
+        return admitted != null && admitted.names(namespace);
     }
 
     private String user() {

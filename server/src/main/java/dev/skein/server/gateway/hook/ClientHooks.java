@@ -11,6 +11,7 @@ import dev.skein.server.config.HookConfig;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.server.runtime.loop.Loop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -273,6 +274,9 @@ public final class ClientHooks {
                 .setEncoding(format.binaryEncoding() ? "binary" : "json")
                 .setMeta(format.includeConnectionMeta() ? meta : ByteString.EMPTY);
         Map<String, String> headers = headers(format);
+        if (!request.getTraceparent().isEmpty()) {
+            headers.put(TraceParents.HEADER, request.getTraceparent());
+        }
         byte[] body = Codecs.JSON.write(request.build());
         return call.sharesLimit
                 ? hooks.readQueues.submit(

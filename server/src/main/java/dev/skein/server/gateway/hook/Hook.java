@@ -10,18 +10,23 @@ import dev.skein.core.text.Printable;
 import dev.skein.core.text.Sizes;
 import dev.skein.server.access.Caller;
 import dev.skein.server.config.HookConfig;
+import dev.skein.server.config.SigningKey;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.session.FairShares;
 import dev.skein.server.messaging.source.FairQueue;
+import dev.skein.server.runtime.JsonLogs;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.server.runtime.outbound.BackendClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -104,7 +109,7 @@ public final class Hook {
                 Duration.ZERO,
                 1,
                 Optional.empty(),
-                new HookConfig.Format(List.of(), List.of(), Map.of(), false, false),
+                new HookConfig.Format(List.of(), List.of(), Map.of(), false, false, Optional.empty()),
                 Map.of());
         return new Hook(
                 config,
@@ -127,7 +132,12 @@ public final class Hook {
         // An RPC is an action, and the other events are questions.
         boolean repeatable = config.event() != HookConfig.Event.RPC;
         BackendClient.Request request = new BackendClient.Request(
-                config.endpoint(), headers, body, config.timeout(), HookLimits.RESPONSE_BYTES_MAX, repeatable);
+                config.endpoint(),
+                signed(headers, body),
+                body,
+                config.timeout(),
+                HookLimits.RESPONSE_BYTES_MAX,
+                repeatable);
         long share = user.isEmpty() ? Caller.SERVICE_SHARE : Caller.shareOfUser(user);
         Call call = new Call(share, request, time.nanoTime(), new CompletableFuture<>());
         pending.inc();
@@ -137,6 +147,20 @@ public final class Hook {
         }
         dispatch();
         return call.outcome;
+    }
+
+    private Map<String, String> signed(Map<String, String> headers, byte[] body) {
+        SigningKey key = config.format().signingKey().orElse(null);
+        if (key == null) {
+            return headers;
+        }
+        String id = "msg_" + UUID.randomUUID();
+        long seconds = time.wallMillis() / 1_000;
+        Map<String, String> all = new HashMap<>(headers);
+        all.put("webhook-id", id);
+        all.put("webhook-timestamp", Long.toString(seconds));
+        all.put("webhook-signature", key.sign(id, seconds, body));
+        return all;
     }
 
     /** Returns the call that has no room: this one, or the newest of the user with the most. */
@@ -249,14 +273,17 @@ public final class Hook {
 
     /** The client is not told the cause, which describes the backend. */
     private void failed(Call call, Label label, String cause) {
-        warn(cause);
+        warn(call, cause);
         String text = "the " + config.event().word() + " hook " + (label == Label.TIMEOUT ? "timed out" : "failed");
         finish(call, label, new HookOutcome.Refused(Refusal.INTERNAL.error(text + "; try again")));
     }
 
     private void overloaded(Call call) {
-        warn("all " + config.concurrency() + " requests, or a user's share of them, are in flight; the backend is slow,"
-                + " or concurrency too low");
+        warn(
+                call,
+                "all " + config.concurrency()
+                        + " requests, or a user's share of them, are in flight; the backend is slow,"
+                        + " or concurrency too low");
         String text = "the " + config.event().word() + " hook is overloaded; try again";
         finish(call, Label.OVERLOADED, new HookOutcome.Refused(Refusal.TOO_MANY_REQUESTS.error(text)));
     }
@@ -267,11 +294,14 @@ public final class Hook {
         call.outcome.complete(outcome);
     }
 
-    private void warn(String cause) {
+    private void warn(Call call, String cause) {
         long now = time.nanoTime();
         long due = nextLogNanos.get();
         if (now - due >= 0 && nextLogNanos.compareAndSet(due, now + LOG_INTERVAL_NANOS)) {
-            log.warn("{}: {}; logged at most every 10 s", config, cause);
+            String trace = call.request.headers().getOrDefault(TraceParents.HEADER, "");
+            log.atWarn()
+                    .addKeyValue(JsonLogs.TRACE_ID, TraceParents.isValid(trace) ? TraceParents.traceId(trace) : "")
+                    .log("{}: {}; logged at most every 10 s", config, cause);
         }
     }
 }

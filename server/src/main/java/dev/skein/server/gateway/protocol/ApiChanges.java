@@ -20,6 +20,7 @@ import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HookRequest;
 import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.proto.edge.v1.MessageOutline;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.wire.ChangeKinds;
 import java.util.Base64;
 
@@ -58,7 +59,8 @@ public final class ApiChanges {
                 .setData(message.getPayload())
                 .setThread(message.getThread())
                 .addAllMentions(message.getMentionsList())
-                .setMentionsEverybody(message.getMentionsEverybody());
+                .setMentionsEverybody(message.getMentionsEverybody())
+                .setTraceparent(TraceParents.of(message).orElse(""));
         return message.hasChange() ? request.setChange(written(message.getChange())) : request;
     }
 

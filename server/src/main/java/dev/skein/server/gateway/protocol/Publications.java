@@ -12,6 +12,7 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.consumer.LetterFormat;
+import dev.skein.server.runtime.TraceParents;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.MessageTimes;
@@ -170,12 +171,13 @@ public final class Publications {
                 .build();
     }
 
-    /** The same message with the change, the thread and the mentions of another. */
+    /** The same message with the change, the thread, the mentions and the trace context of another. */
     public static MessageBody withContext(MessageBody body, MessageBody other) {
         MessageBody.Builder both = body.toBuilder()
                 .setThread(other.getThread())
                 .addAllMentions(other.getMentionsList())
                 .setMentionsEverybody(other.getMentionsEverybody());
+        TraceParents.of(other).ifPresent(value -> TraceParents.add(both, value));
         return (other.hasChange() ? both.setChange(other.getChange()) : both).build();
     }
 

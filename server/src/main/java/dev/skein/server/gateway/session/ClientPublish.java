@@ -12,6 +12,7 @@ import dev.skein.proto.edge.v1.RpcPublishResult;
 import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.runtime.TraceParents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ record ClientPublish(
         if (request.hasChange()) {
             context.setChange(ApiChanges.parse(request.getChange()));
         }
+        TraceParents.add(context, request.getTraceparent());
         boolean numbered = !request.getProducer().isEmpty() || request.getSequence() != 0;
         return new ClientPublish(
                 commandId,

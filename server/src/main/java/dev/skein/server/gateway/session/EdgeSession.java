@@ -223,6 +223,10 @@ public final class EdgeSession implements Live {
 
     /** What an application's server wants of it. */
     void obey(SteerSessionsRequest order) {
+        Caller caller = credential.caller();
+        if (!order.getNamespace().isEmpty() && (caller == null || !caller.names(order.getNamespace()))) {
+            return;
+        }
         if (state == State.CONNECTED) {
             orders.obey(order);
         } else if (state == State.CONNECTING) {
@@ -481,8 +485,7 @@ public final class EdgeSession implements Live {
     }
 
     private void admitted(int commandId, ConnectRequest request, ByteString data) {
-        if (!shared.registry()
-                .charge(this, credential.requester().share(), Caller.connectionsMaxOf(credential.caller()))) {
+        if (!shared.registry().charge(this, credential.caller())) {
             return;
         }
         connectionShare = Caller.connectionShareOf(credential.caller());

@@ -104,7 +104,7 @@ public final class EdgeSessions implements GatewayCalls {
 
     /** See {@link SessionRegistry#charge}. */
     public boolean charge(Live live, @Nullable Caller caller) {
-        return registry.charge(live, Caller.shareOf(caller), Caller.connectionsMaxOf(caller));
+        return registry.charge(live, caller);
     }
 
     public void ended(Live live) {
@@ -172,6 +172,7 @@ public final class EdgeSessions implements GatewayCalls {
 
     private static void steerStreams(UserStreams streams, SteerSessionsRequest request) {
         streams.of(request.getUser()).stream()
+                .filter(stream -> request.getNamespace().isEmpty() || stream.names(request.getNamespace()))
                 .filter(stream ->
                         request.getClient().isEmpty() || request.getClient().equals(stream.clientId()))
                 .filter(stream -> !request.getDisconnect().getSparedList().contains(stream.clientId()))

@@ -2,6 +2,7 @@ package dev.skein.server.messaging.publish;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.skein.core.ChannelName;
 import dev.skein.core.TimeSource;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.Change;
@@ -101,6 +102,7 @@ public final class ModerationAudit {
                 permit.address(),
                 "message." + ChangeKinds.word(change.getKind()),
                 channel,
-                "serial=" + change.getTarget() + (user.isEmpty() ? "" : " user=" + Printable.escape(user)));
+                "serial=" + change.getTarget() + (user.isEmpty() ? "" : " user=" + Printable.escape(user)),
+                ChannelName.parse(channel).namespace());
     }
 }

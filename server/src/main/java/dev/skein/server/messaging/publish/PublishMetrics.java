@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Counts publishes: rate, time from acceptance to acknowledgement, refusals by reason, forwards. Thread-safe. */
 public final class PublishMetrics {
@@ -25,6 +26,7 @@ public final class PublishMetrics {
     private final Meter forwarded;
     private final NamespaceMeters namespaceMessages;
     private final NamespaceMeters namespaceBytes;
+    private volatile @Nullable PublishSpans spans;
 
     public PublishMetrics(MetricRegistry registry) {
         this.registry = registry;
@@ -39,6 +41,10 @@ public final class PublishMetrics {
     void done(CheckedPublish publish, PublishTrace trace, long nowNanos, PublishOutcome outcome) {
         done(publish, nowNanos - trace.receivedNanos, outcome);
         trace.recordIfSlow(publish, outcome, nowNanos);
+        PublishSpans exported = spans;
+        if (exported != null) {
+            exported.record(publish, trace, nowNanos, outcome);
+        }
         if (sampler.picks(nowNanos)) {
             trace.forEachStage(
                     outcome,
@@ -56,6 +62,11 @@ public final class PublishMetrics {
             namespaceMessages.mark(publish.shard(), publish.section().messages());
             namespaceBytes.mark(publish.shard(), publish.section().size());
         }
+    }
+
+    /** Call it before the ports open. */
+    public void export(PublishSpans started) {
+        spans = started;
     }
 
     void forwarded() {

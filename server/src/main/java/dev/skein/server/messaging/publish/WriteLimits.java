@@ -71,6 +71,7 @@ public final class WriteLimits {
 
     private final ShardMap shards;
     private final TimeSource time;
+    private final WriteQuotas quotas;
     private final Cache<Key, Buckets> users;
     private final Cache<Reader, RateBucket> readers;
 
@@ -102,6 +103,7 @@ public final class WriteLimits {
     public WriteLimits(ShardMap shards, TimeSource time) {
         this.shards = shards;
         this.time = time;
+        this.quotas = new WriteQuotas(shards, time);
         this.users = CacheBuilder.newBuilder()
                 .expireAfterAccess(FORGOTTEN_AFTER)
                 .ticker(Tickers.of(time))
@@ -113,8 +115,12 @@ public final class WriteLimits {
                 .build();
     }
 
-    /** Counts a publish against its writer's limits. */
+    /** Counts a publish against its namespace's quota and its writer's limits. */
     Decision admit(CheckedPublish checked, Writer writer) {
+        return quotas.admit(checked, () -> admitWriter(checked, writer));
+    }
+
+    private Decision admitWriter(CheckedPublish checked, Writer writer) {
         String namespace = checked.shard().namespace();
         boolean byParticipant = writer.share() != Caller.SERVICE_SHARE
                 && shards.rooms(namespace).getParticipants();
@@ -245,7 +251,7 @@ public final class WriteLimits {
         return refused.error().getReason() == Reason.REASON_TARGET_NOT_FOUND && isMarker(publish.section());
     }
 
-    private static boolean isMarker(SectionView section) {
+    static boolean isMarker(SectionView section) {
         return MessageFields.hasChange(section, 0)
                 && ChangeKinds.isMarker(MessageFields.decode(section.message(0)).getChange());
     }
@@ -316,7 +322,7 @@ public final class WriteLimits {
                 waitNanos);
     }
 
-    private static Error withWait(Error refusal, long waitNanos) {
+    static Error withWait(Error refusal, long waitNanos) {
         return refusal.toBuilder()
                 .setRetryAfterMs((int) (1 + TimeUnit.NANOSECONDS.toMillis(waitNanos)))
                 .build();

@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.session;
 
 import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
@@ -22,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +48,11 @@ public final class SessionRegistry {
     private final Multiset<Long> lingering = ConcurrentHashMultiset.create();
 
     private final Set<ClientSession> gone = ConcurrentHashMap.newKeySet();
+
+    /** The tenant of each connected session that counts towards one. */
+    private final Map<ClientSession, String> tenantOf = new ConcurrentHashMap<>();
+
+    private final Multiset<String> tenants = ConcurrentHashMultiset.create();
 
     private final Loops loops;
     private final TimeSource time;
@@ -132,6 +139,41 @@ public final class SessionRegistry {
         return refusal == null;
     }
 
+    /** The same, and it counts the session towards the quota of the user's tenant. */
+    public boolean charge(ClientSession session, @Nullable Caller caller) {
+        if (!charge(session, Caller.shareOf(caller), Caller.connectionsMaxOf(caller))) {
+            return false;
+        }
+        if (caller == null || caller.countedTenant().isEmpty()) {
+            return true;
+        }
+        String tenant = caller.countedTenant();
+        int max = caller.tenantConnectionsMax();
+        tenantOf.put(session, tenant);
+        if (tenants.add(tenant, 1) < max || max == 0) {
+            return true;
+        }
+        leaveTenant(session);
+        String text = Checks.text(
+                "connections of namespace " + tenant, max + 1, "at most " + max + " on a node, by quota.connections");
+        session.evict(Errors.of(Reason.REASON_QUOTA_EXCEEDED, text, Map.of("quota", "connections")).toBuilder()
+                .setRetryAfterMs((int) CONNECTION_RETRY.toMillis())
+                .build());
+        return false;
+    }
+
+    /** The connections of users, by their tenant. */
+    public Multiset<String> connectionsOfTenants() {
+        return ImmutableMultiset.copyOf(tenants);
+    }
+
+    private void leaveTenant(ClientSession session) {
+        String tenant = tenantOf.remove(session);
+        if (tenant != null) {
+            tenants.remove(tenant);
+        }
+    }
+
     /** The refusal of one more than {@link Caller#connectionsMaxOf}. */
     public static Error tooManyOfUser(String name, int max) {
         String text = Checks.text(name + " of this user", max + 1, "at most " + max);
@@ -143,6 +185,7 @@ public final class SessionRegistry {
 
     /** A session outlives its connection. It stays in its user's share of the node, but is no connection any more. */
     public void lingers(ClientSession session) {
+        leaveTenant(session);
         Long share = charged.get(session);
         if (share != null && gone.add(session)) {
             lingering.add(share);
@@ -150,6 +193,7 @@ public final class SessionRegistry {
     }
 
     private void release(ClientSession session) {
+        leaveTenant(session);
         Long share = charged.remove(session);
         if (share != null) {
             if (gone.remove(session)) {

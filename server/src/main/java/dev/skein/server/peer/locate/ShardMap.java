@@ -8,6 +8,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceQuota;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.RoomOptions;
@@ -164,6 +165,13 @@ public final class ShardMap {
         return now.specs
                 .getOrDefault(namespace, NamespaceSpec.getDefaultInstance())
                 .getRooms();
+    }
+
+    /** All its parts are 0 if the namespace does not exist. */
+    public NamespaceQuota quota(String namespace) {
+        return now.specs
+                .getOrDefault(namespace, NamespaceSpec.getDefaultInstance())
+                .getQuota();
     }
 
     /** The shard of a channel, if its namespace exists. */

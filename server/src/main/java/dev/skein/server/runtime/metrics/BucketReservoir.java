@@ -53,7 +53,10 @@ final class BucketReservoir implements Reservoir {
     }
 
     ClassicHistogramBuckets buckets() {
-        return ClassicHistogramBuckets.of(
-                bounds, Stream.of(counts).mapToLong(LongAdder::sum).toArray());
+        return ClassicHistogramBuckets.of(bounds, counts());
+    }
+
+    long[] counts() {
+        return Stream.of(counts).mapToLong(LongAdder::sum).toArray();
     }
 }

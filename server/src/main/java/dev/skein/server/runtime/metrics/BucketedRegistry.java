@@ -3,6 +3,8 @@ package dev.skein.server.runtime.metrics;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import java.util.OptionalDouble;
+import java.util.stream.LongStream;
 
 /** A registry whose timers and histograms also count into buckets. Code that records values sees no difference. */
 public final class BucketedRegistry extends MetricRegistry {
@@ -38,6 +40,25 @@ public final class BucketedRegistry extends MetricRegistry {
     @Override
     public Histogram histogram(String name) {
         return histogram(name, () -> new BucketedHistogram(new BucketReservoir(COUNTS, 1)));
+    }
+
+    /** How many times a timer has recorded in each bucket. A timer of another registry has no buckets. */
+    public static long[] counts(Timer timer) {
+        return timer instanceof Bucketed bucketed ? bucketed.reservoir().counts() : new long[0];
+    }
+
+    /** Estimates a quantile of such counts as Prometheus does, by interpolating in its bucket. Empty without times. */
+    public static OptionalDouble quantileSeconds(long[] counts, double quantile) {
+        double rank = quantile * LongStream.of(counts).sum();
+        for (int bucket = 0; bucket < Math.min(counts.length, SECONDS.length); bucket++) {
+            if (counts[bucket] > 0 && rank <= counts[bucket]) {
+                double lower = bucket == 0 ? 0 : SECONDS[bucket - 1];
+                double width = bucket == SECONDS.length - 1 ? 0 : SECONDS[bucket] - lower;
+                return OptionalDouble.of(lower + width * rank / counts[bucket]);
+            }
+            rank -= counts[bucket];
+        }
+        return OptionalDouble.empty();
     }
 
     /** A timer or histogram of this registry. */

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param callers who may call it on the peer port; empty if that port does not serve it
  * @param servers who may respond to it on the peer port
  * @param beforeServing a node responds to it before it serves clients, so also during an upgrade
+ * @param forTenants the permission on one namespace suffices, and {@code TenantScope} confines the call to it
  */
 public record RpcPolicy(
         List<Permission> anyOf,
@@ -22,7 +23,8 @@ public record RpcPolicy(
         boolean polled,
         Set<Role> callers,
         Set<Role> servers,
-        boolean beforeServing) {
+        boolean beforeServing,
+        boolean forTenants) {
 
     /** What is at one end of a connection between nodes. */
     public enum Role {
@@ -35,7 +37,7 @@ public record RpcPolicy(
 
     /** An admin RPC. Services check channels themselves. */
     static RpcPolicy admin(Permission... anyOf) {
-        return new RpcPolicy(List.of(anyOf), "", false, Set.of(), Set.of(), false);
+        return new RpcPolicy(List.of(anyOf), "", false, Set.of(), Set.of(), false, false);
     }
 
     /** An RPC of the peer port, which storage nodes and these others may call. */
@@ -53,23 +55,27 @@ public record RpcPolicy(
     }
 
     RpcPolicy audited(String name) {
-        return new RpcPolicy(anyOf, name, false, callers, servers, beforeServing);
+        return new RpcPolicy(anyOf, name, false, callers, servers, beforeServing, forTenants);
     }
 
     RpcPolicy auditedOnChange(String name) {
-        return new RpcPolicy(anyOf, name, true, callers, servers, beforeServing);
+        return new RpcPolicy(anyOf, name, true, callers, servers, beforeServing, forTenants);
     }
 
     RpcPolicy onPeerPort(Role... others) {
-        return new RpcPolicy(anyOf, action, polled, storageAnd(others), storageAnd(), beforeServing);
+        return new RpcPolicy(anyOf, action, polled, storageAnd(others), storageAnd(), beforeServing, forTenants);
     }
 
     RpcPolicy servedBy(Role... others) {
-        return new RpcPolicy(anyOf, action, polled, callers, storageAnd(others), beforeServing);
+        return new RpcPolicy(anyOf, action, polled, callers, storageAnd(others), beforeServing, forTenants);
     }
 
     RpcPolicy alsoBeforeServing() {
-        return new RpcPolicy(anyOf, action, polled, callers, servers, true);
+        return new RpcPolicy(anyOf, action, polled, callers, servers, true, forTenants);
+    }
+
+    RpcPolicy alsoForTenants() {
+        return new RpcPolicy(anyOf, action, polled, callers, servers, beforeServing, true);
     }
 
     private static Set<Role> storageAnd(Role... others) {

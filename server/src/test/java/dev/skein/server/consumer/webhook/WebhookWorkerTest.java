@@ -15,6 +15,7 @@ import dev.skein.proto.client.v1.Deliveries;
 import dev.skein.proto.client.v1.Delivery;
 import dev.skein.proto.client.v1.Rejection;
 import dev.skein.proto.client.v1.Settle;
+import dev.skein.server.config.SigningKey;
 import dev.skein.server.config.allow.AllowList;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.runtime.outbound.BackendClient;

@@ -25,7 +25,7 @@ class HappeningsTest {
         look(status("alive", "us-a", "us-a", "eu-a"));
         look(status("alive", "eu-a", "eu-a", "us-a"));
         assertEquals(
-                List.of("2 shards of chat: us-a → eu-a", "shard chat/2: eu-a → us-a"),
+                List.of("shard chat/2: eu-a → us-a", "shards chat/0, chat/1: us-a → eu-a"),
                 texts().stream().sorted().toList());
     }
 

@@ -13,10 +13,14 @@ import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.gossip.v1.NodeVitals;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
+import dev.skein.server.runtime.metrics.BucketedRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** From a node's metrics, through its vitals, to what the console shows. */
@@ -25,7 +29,7 @@ class NodeFiguresTest implements TimeSource {
     private static final NodeStatus NODE =
             NodeStatus.newBuilder().setNode("a").setVersion("registered").build();
 
-    private final MetricRegistry metrics = new MetricRegistry();
+    private final MetricRegistry metrics = new BucketedRegistry();
     private final Vitals vitals = new Vitals("1.2", metrics, this);
     private long millis;
 
@@ -53,8 +57,7 @@ class NodeFiguresTest implements TimeSource {
                         member("c", MemberState.DEAD, busy)));
 
         assertEquals(
-                Map.of("clusterPublishedPerSecond", 100.0, "clusterDeliveredPerSecond", 7.0, "clusterSessions", 6.0),
-                figures.cluster());
+                Map.of("publishedPerSecond", 100.0, "deliveredPerSecond", 7.0, "sessions", 6.0), figures.cluster());
         assertEquals(0, sampleAfter(1_000).getPublishedPerSecond());
     }
 
@@ -70,6 +73,23 @@ class NodeFiguresTest implements TimeSource {
 
         edge.set(20_000_000);
         assertEquals(9_000_000, sampleAfter(700).getCertificateExpiresMs());
+    }
+
+    @Test
+    void percentilesCoverAllNodesAndEndSoonAfterTheLastPublish() {
+        metrics.timer("publish.ack").update(Duration.ofMillis(700));
+        NodeVitals slow = sampleAfter(1_000);
+        IntStream.range(0, 10).forEach(_ -> sampleAfter(1_000));
+        NodeVitals idle = sampleAfter(1_000);
+        IntStream.range(0, 9).forEach(_ -> metrics.timer("publish.ack").update(Duration.ofMillis(2)));
+        NodeVitals fast = sampleAfter(1_000);
+
+        Map<String, Double> lines = Latencies.percentiles(List.of(slow, idle, fast));
+
+        assertEquals(Set.of("ackP50Ms", "ackP99Ms"), lines.keySet());
+        assertEquals(2, lines.get("ackP50Ms"), 1);
+        assertEquals(750, lines.get("ackP99Ms"), 250);
+        assertEquals(Map.of(), Latencies.percentiles(List.of(idle)));
     }
 
     @Test

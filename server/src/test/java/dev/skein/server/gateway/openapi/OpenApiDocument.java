@@ -3,15 +3,21 @@ package dev.skein.server.gateway.openapi;
 import static dev.skein.server.gateway.openapi.ProtoSchemas.reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import dev.skein.server.gateway.api.AdminApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
@@ -49,7 +55,12 @@ final class OpenApiDocument {
         ObjectNode document = read(TEMPLATE);
         document.withObject("/info").put("version", System.getProperty("skein.version"));
         addMethods(document, document.remove("methods"));
-        addSchemas(document.withObject("/components/schemas"), document);
+        addAdminMethods(document, document.remove("adminExamples"));
+        JsonNode required = document.remove("required");
+        ObjectNode schemas = document.withObject("/components/schemas");
+        addSchemas(schemas, document);
+        required.forEachEntry(
+                (name, fields) -> schemas.required(name).asObject().set("required", fields));
         DumperOptions layout = new DumperOptions();
         layout.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         return "# This file is generated from the code. Do not edit it; run scripts/reference to rewrite it.\n"
@@ -75,10 +86,46 @@ final class OpenApiDocument {
         document.set("paths", paths.setAll(document.withObject("/paths")));
     }
 
+    /** Those with an example come first, in its order. */
+    private static void addAdminMethods(ObjectNode document, JsonNode examples) throws IOException {
+        Set<String> names = new LinkedHashSet<>(examples.propertyNames());
+        names.addAll(new TreeSet<>(AdminApi.METHODS.keySet()));
+        for (String name : names) {
+            MethodDescriptor rpc = ProtoSchemas.rpc(AdminApi.METHODS.get(name));
+            ObjectNode operation = document.withObject("/paths")
+                    .putObject("/api/admin/" + name)
+                    .putObject("post")
+                    .put("operationId", name)
+                    .put(
+                            "summary",
+                            name.substring(0, 1).toUpperCase(Locale.ROOT)
+                                    + name.substring(1).replace('_', ' '))
+                    .put("description", ProtoComments.of(rpc.getFile(), " *rpc " + rpc.getName() + "\\("));
+            operation.putArray("tags").add("admin");
+            ObjectNode body =
+                    operation.putObject("requestBody").put("required", true).withObject(CONTENT);
+            body.set("schema", reference(ProtoSchemas.ADMIN + rpc.getInputType().getName()));
+            if (examples.has(name)) {
+                body.set("example", examples.get(name));
+            }
+            ObjectNode responses = operation.putObject("responses");
+            responses
+                    .putObject("200")
+                    .put("description", "The result.")
+                    .withObject(CONTENT)
+                    .set(
+                            "schema",
+                            reference(ProtoSchemas.ADMIN + rpc.getOutputType().getName()));
+            Stream.of("4XX", "5XX")
+                    .forEach(status -> responses.putObject(status).put("$ref", "#/components/responses/AdminFailed"));
+        }
+    }
+
     private static ObjectNode operation(String name, String request, JsonNode method) {
         ObjectNode operation = JSON.createObjectNode().put("operationId", name).set("summary", method.get("summary"));
         operation.putArray("parameters").addObject().put("$ref", "#/components/parameters/ErrorMode");
-        ObjectNode body = operation.withObject("/requestBody" + CONTENT);
+        ObjectNode body =
+                operation.putObject("requestBody").put("required", true).withObject(CONTENT);
         body.set("schema", reference(request));
         body.set("example", method.required("example"));
 

@@ -47,7 +47,7 @@ class OpenApiIT {
         String namespaces = "[{name: chat, shards: 1, changes: true, presence: {enabled: true}},"
                 + " {name: teams, shards: 1, changes: true, rooms: {participants: true}}]";
         cluster = new TestNodes(directory, namespaces, "us")
-                .withNodeOptions("  edge: {listen: '127.0.0.1:0'}\n")
+                .withNodeOptions("  edge: {listen: '127.0.0.1:0'}\n  webhooks: {allow: ['https://push.example.com']}\n")
                 .withRootKey(KEY)
                 .start();
         eventually(() -> publish("{'channel':'chat:ready','data':1}"));
@@ -68,6 +68,7 @@ class OpenApiIT {
                 JsonNode body = operation.getValue().at("/requestBody" + CONTENT);
                 if (body.has("example")) {
                     assertValid(body.get("schema"), body.get("example"));
+                    assertRequired(path.getKey(), body.get("example"), body.get("schema"), body.get("example"));
                     JsonNode reply = call(
                             operation.getKey(),
                             path.getKey(),
@@ -98,6 +99,25 @@ class OpenApiIT {
         }
         assertTrue(
                 call("post", "/api/folded_history", "{'channel':'chat:room'}").has("result"));
+    }
+
+    /** Leaves out each required field of a part of the example in turn. */
+    private static void assertRequired(String path, JsonNode example, JsonNode described, JsonNode part)
+            throws Exception {
+        JsonNode schema = described.has("$ref")
+                ? document.at(described.get("$ref").asString().substring(1))
+                : described;
+        for (JsonNode field : schema.path("required")) {
+            JsonNode value = part.asObject().remove(field.asString());
+            HttpResponse<String> response =
+                    HTTP.send(request("post", path, example.toString()), HttpResponse.BodyHandlers.ofString());
+            part.asObject().set(field.asString(), value);
+            assertTrue(
+                    response.statusCode() != 200 || response.body().contains("\"error\""), path + " without " + field);
+        }
+        for (String name : List.copyOf(part.propertyNames())) {
+            assertRequired(path, example, schema.path("properties").path(name), part.get(name));
+        }
     }
 
     private static void publish(String body) throws Exception {

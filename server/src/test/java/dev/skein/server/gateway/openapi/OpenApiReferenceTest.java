@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,6 +29,16 @@ class OpenApiReferenceTest {
                 generated.lines().toList(),
                 Files.readAllLines(COMMITTED),
                 COMMITTED + " is stale; run scripts/reference");
+    }
+
+    @Test
+    void itRefersToNoOtherFile() throws IOException {
+        Pattern reference = Pattern.compile("skein\\.\\w+\\.v1|\\.proto\\b|\\.md\\b");
+        assertEquals(
+                List.of(),
+                Files.readAllLines(COMMITTED).stream()
+                        .filter(reference.asPredicate())
+                        .toList());
     }
 
     /** The generator compares the methods of the server API. */

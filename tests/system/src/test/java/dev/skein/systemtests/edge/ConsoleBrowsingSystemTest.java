@@ -17,8 +17,12 @@ import dev.skein.client.RoomChange;
 import dev.skein.client.Rooms;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
+import dev.skein.client.admin.Capability;
+import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Permission;
+import dev.skein.client.admin.Quota;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.RoomOptions;
 import dev.skein.client.groups.GroupSpec;
@@ -31,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -42,6 +47,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console's channel and group pages in a browser, at a node that controls access. */
 @Timeout(180)
@@ -279,7 +286,9 @@ class ConsoleBrowsingSystemTest {
                     .await(shows.formatted(2))
                     .click("#retry-all")
                     .await(shows.formatted(3));
-            page.click("#reset summary").picture(PICTURES.resolve("failing.png"), true);
+            page.await("document.querySelector('[data-column=failed]').textContent.startsWith('failed 20')");
+            look(page.click("#reset summary"), "failing", 1280);
+            look(open("/groups#group=mailer", 390, "light").await(shows.formatted(3)), "failing", 390);
             assertTrue(
                     page.evaluate("document.querySelector('main img') === null").asBoolean());
             page.click("[data-action=skip]").click("#confirm-ok").await(cell("mailer", "state", "caught up"));
@@ -309,24 +318,136 @@ class ConsoleBrowsingSystemTest {
         page.assertNoProblems();
     }
 
-    @Test
-    void aNamespaceShowsItsSettingsAndCountsEveryChannel() {
-        var created = client.admin()
-                .createNamespace(NamespaceSpec.named("sized")
-                        .withShards(2)
-                        .withRetention(Retention.unlimited().withAge(Duration.ofHours(36))))
-                .join();
-        IntStream.range(0, 2_500)
-                .mapToObj(room -> client.publish("sized:" + room, OutgoingMessage.of(new byte[1_000])))
-                .toList()
-                .forEach(CompletableFuture::join);
-        Page page = open("/namespaces#namespace=sized", 1280, "light")
-                .await(text("[data-term=age] dd", "36 h"))
-                .await(text("[data-term=messages] dd", "2,500"))
-                .await(text("[data-term=size] dd", "2.4 MiB"));
-        page.picture(PICTURES.resolve("namespace.png"), true);
+    @ParameterizedTest
+    @ValueSource(ints = {1280, 390})
+    void anOperatorCreatesATenantWhoseKeySeesOnlyThatTenant(int width) {
+        String name = "acme" + width;
+        Page page = open("/namespaces", width, "light").click("#create summary");
+        page.press("Tab")
+                .type(name)
+                .tabTo("#create-form [name=stored]")
+                .type("5\n")
+                .await(text("#name", name));
+        client.publish(name + ":lobby", OutgoingMessage.of(new byte[2_000])).join();
+        page.click("#change summary").fill("#change-form [name=age]", "1.5").press("Enter");
+        page.tabTo("#confirm-ok").press("Enter").await(text("[data-term=age] dd", "36 h"));
+        page.await(text("[data-namespace=" + name + "] [data-label=stored]", "2 KiB of 5 MiB"));
+        look(page.click("#create summary"), "namespaces", width);
+
+        page.click("nav [href$=keys]")
+                .click("#create summary")
+                .press("Tab")
+                .type(MARKUP)
+                .press("Tab")
+                .type(name + ":*");
+        page.tabTo("[name=history]")
+                .press("Space")
+                .tabTo("[name=admin]")
+                .press("Space")
+                .click("[name=audit]");
+        page.doubleClick("#create-key").await("document.querySelector('#key-rows').innerText.includes('" + name + "')");
+        String key = page.evaluate("document.querySelector('#secret-text').textContent")
+                .asString();
+        look(page, "keys", width);
+
+        Page tenant =
+                signIn(Page.open(nodeJs, console, width, 900, "dark"), key).await(text("#summary", "1 namespace"));
+        assertEquals("Namespaces,Channels,Groups,Keys,Audit,Sign out", visible(tenant, "nav .button"));
+        assertEquals("Change its settings", visible(tenant, "summary"));
+        tenant.click("#change summary")
+                .click("#change-form [name=presence]")
+                .click("#change-form button")
+                .click("#confirm-ok");
+        tenant.await(text("[data-term=presence] dd", "on"));
+        tenant.click("nav [href$=keys]").await(text("#summary", "1 key"));
+        tenant.click("nav [href$=audit]").await(text("#record-rows th", "namespace.alter"));
+        look(tenant, "audit-of-a-tenant", width);
+
+        page.click("[data-key='" + key.substring(0, key.indexOf('.')) + "'] button")
+                .click("#confirm-ok");
+        page.await("!document.querySelector('#key-rows').innerText.includes('" + name + "')");
+        page.click("nav [href$=audit]")
+                .fill("[name=action]", "key")
+                .press("Enter")
+                .await(text("#record-rows th", "key.revoke"));
+        look(page, "audit", width);
+        tenant.click("#search")
+                .await(
+                        "document.querySelector('#problem, #refused').innerText.includes('revoked') || document.querySelector('#sign-in')");
         page.assertNoProblems();
-        client.admin().deleteNamespace("sized", created.epoch()).join();
+    }
+
+    @Test
+    void aKeyThatOnlyReadsIsOfferedNothingElse() {
+        publish("support", 2);
+        String key = client.admin()
+                .createKey(new KeySpec(
+                        "support",
+                        List.of(new Capability("*", List.of(Permission.HISTORY))),
+                        Quota.unlimited(),
+                        Optional.empty()))
+                .join()
+                .text();
+
+        Page page = signIn(Page.open(nodeJs, console, 1280, 900, "light"), key).fill("#search", "default:support ");
+        page.click("[data-channel='default:support']").await(serials("2,1"));
+
+        assertEquals("Channels,Sign out", visible(page, "nav .button"));
+        assertEquals("Go to UTC time,Go,Newer,Older", visible(page, "#browser :is(button, summary)"));
+        page.assertNoProblems();
+    }
+
+    @Test
+    void aDoubleClickPublishesOnceAndTheNewChannelIsListed() {
+        Page page = open("/channels#search=fresh&channel=default:fresh", 1280, "light")
+                .await(text("#list-note", "No channel matches."));
+
+        page.await(text("#tail-state", "live"))
+                .click("#compose summary")
+                .fill("#key", "k")
+                .fill("#payload", "once")
+                .doubleClick("#publish");
+
+        page.await(listed("fresh", "fresh"));
+        assertEquals(
+                2, client.publish("fresh", OutgoingMessage.of("next")).join().serial());
+    }
+
+    @Test
+    void deletedTextLeavesBothColumnsAndBothGoToASerial() {
+        withTeams(() -> {
+            String room = "teams:edited";
+            client.rooms().change(room, RoomChange.create()).join();
+            publish(room, 3);
+            client.publish(room, OutgoingMessage.of("edited").withChange(Change.edit(2)))
+                    .join();
+            Page page = open("/channels#channel=" + room, 1280, "light")
+                    .await(serials("5,4,3,2,1"))
+                    .await(folded("4,3,2"));
+
+            page.fill("#seek", "3").press("Enter").await(serials("3,2,1")).await(folded("3,2"));
+            page.click("#tail").await(serials("5,4,3,2,1")).await(folded("4,3,2"));
+            page.click("[data-folded='2'] [data-action=delete]")
+                    .click("#confirm-ok")
+                    .await(serials("4,3,1"));
+            client.deletions().delete(Deletion.of(room, 4, 4)).join();
+
+            page.await(serials("3,1"))
+                    .await(folded("3"))
+                    .await(text("#tail-state", "live"))
+                    .assertNoProblems();
+        });
+    }
+
+    @Test
+    void aPhoneHasMuteAndBanOnItsScreen() {
+        withTeams(() -> {
+            fillRoom("teams:phone");
+            Page page = open("/channels#channel=teams:phone", 390, "light").click("#room > summary");
+            page.await("document.querySelector('[data-action=ban]')?.getBoundingClientRect().right < 390");
+            page.evaluate("document.querySelector('#room').scrollIntoView()");
+            page.picture(PICTURES.resolve("room-phone.png"), false);
+        });
     }
 
     @Test
@@ -430,7 +551,7 @@ class ConsoleBrowsingSystemTest {
                     .await(text("[data-serial='4'] dd .escape", "U+00A0 U+0020"))
                     .await(text("[data-serial='4'] dd:nth-of-type(2)", "U+0020ann"));
 
-            page.click("#room summary")
+            page.click("#room > summary")
                     .await("[...document.querySelectorAll('#participant-rows td:first-child')]"
                             + ".map((cell) => cell.textContent).join() === 'U+0020ann,ann,ann lee,annU+00A0 U+0020'");
             page.tabTo("[data-user=' ann'] [data-action=remove]")
@@ -462,6 +583,21 @@ class ConsoleBrowsingSystemTest {
 
             page.await(text("#folded-rows", "No messages.")).assertNoProblems();
         });
+    }
+
+    /** Takes a picture of a page that fits its width, and whose badges can be read. */
+    private static void look(Page page, String name, int width) {
+        page.await("document.documentElement.scrollWidth <= " + width)
+                .picture(PICTURES.resolve(name + "-" + width + ".png"), true);
+        assertTrue(page.evaluate("document.querySelector('main :is(img, #bold)') === null")
+                .asBoolean());
+        page.assertBadgesHaveContrast();
+    }
+
+    private static String visible(Page page, String selector) {
+        return page.evaluate("[...document.querySelectorAll('" + selector
+                        + "')].filter((each) => each.checkVisibility()).map((each) => each.textContent).join()")
+                .asString();
     }
 
     private static void withTeams(Runnable test) {
@@ -504,19 +640,26 @@ class ConsoleBrowsingSystemTest {
                 .join();
         page.await(text("[data-folded='52'] .payload", "final text!"));
 
-        page.click("#room summary");
+        page.click("#room > summary");
         page.await(text("#room-summary", "private room, 51 participants, earlier history shown"));
-        page.click("#room-next").await(text("#participant-rows td", "user149"));
+        page.wheel("#participant-table", 2_000).click("#room-next").await(text("#participant-rows td", "user149"));
         page.click("#room-previous").await(text("#participant-rows td", "ann"));
-        page.fill("#room-user", MARKUP)
+        page.await("document.querySelector('#participant-table').scrollTop === 0");
+        page.fill("#room-user", "R14").press("Enter").await(text("#participant-rows td", "user140"));
+        page.press("Control+a", "Delete").await(text("#participant-rows td", "ann"));
+        page.click("#room-other summary")
+                .fill("#room-name", MARKUP)
                 .press("Enter")
+                .click("#confirm-ok")
                 .await("document.querySelector('#participant-rows td').textContent.startsWith('<img')");
-        page.fill("#room-user", "bob")
+        page.fill("#room-name", "bob")
                 .press("Tab", "ArrowDown")
                 .tabTo("#room-add")
+                .press("Enter")
+                .tabTo("#confirm-ok")
                 .press("Enter");
         page.await(role + " === 'moderator'").await(text("[data-serial='58'] dd", "add bob as moderator"));
-        page.click(bob + "[data-action=mute]").await(role + ".startsWith('moderator, muted until')");
+        page.doubleClick(bob + "[data-action=mute]").await(role + ".startsWith('moderator, muted until')");
         page.picture(PICTURES.resolve("room.png"), false);
         page.awaitFocus("#participant-table")
                 .click(bob + "[data-action=unmute]")
@@ -525,10 +668,13 @@ class ConsoleBrowsingSystemTest {
         page.click(bob + "[data-action=ban]").click("#confirm-ok").await(role + " === undefined");
         page.click("[data-user=user100] [data-action=remove]").click("#confirm-ok");
         page.await(text("#room-summary", "private room, 51 participants, earlier history shown"));
-        page.fill("#room-user", "bob").press("Enter").await("document.querySelector('#room-result.problem') !== null");
-        page.tabTo("#room-list").press("ArrowDown").await(role + " === 'banned'");
+        page.fill("#room-name", "bob")
+                .press("Enter")
+                .click("#confirm-ok")
+                .await("document.querySelector('#confirm-refused').textContent !== ''");
+        page.press("Escape").tabBackTo("#room-list").press("ArrowDown").await(role + " === 'banned'");
         page.click(bob + "[data-action=unban]").await(text("#participant-rows", "Nobody."));
-        page.click("#room summary").picture(PICTURES.resolve("folded.png"), false);
+        page.click("#room > summary").picture(PICTURES.resolve("folded.png"), false);
         page.assertNoProblems();
         assertTrue(page.evaluate("document.querySelector('#bold') === null").asBoolean());
     }

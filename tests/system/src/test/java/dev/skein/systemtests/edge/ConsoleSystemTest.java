@@ -38,6 +38,7 @@ class ConsoleSystemTest {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
     private static final int SHARDS = 12;
     private static final Path PICTURES = Page.pictures();
+    private static final String HEADLINE = "document.querySelector('#headline').textContent";
 
     @TempDir
     private static Path directory;
@@ -76,6 +77,8 @@ class ConsoleSystemTest {
                     .await("document.querySelectorAll('.rtt').length === 3");
         }
         console.tabTo("[data-node=us-a] a");
+        Page ofTheLost =
+                Page.open(nodeJs, page("us", "/console"), 1280, 600, "light").await(HEADLINE + ".startsWith('All 3')");
         Page ann = Page.open(nodeJs, page("us", "/console/chat"), 900, 640, "light");
         Page bob = Page.open(nodeJs, page("ap", "/console/chat"), 390, 640, "dark");
         ann.await(servedBy("us"));
@@ -101,6 +104,13 @@ class ConsoleSystemTest {
                 .await("document.querySelectorAll('.shard.leaderless').length === 0")
                 .await("document.querySelector('#events').innerText.includes('us-a (us) is dead')")
                 .await("document.querySelector('#events').innerText.includes('us-a →')");
+        console.await(HEADLINE + ".endsWith('Messages go on, but losing ap or eu too would stop all shards')")
+                .assertBadgesHaveContrast();
+        ofTheLost
+                .await(HEADLINE + ".startsWith('No contact with us-a. This page is ')")
+                .picture(PICTURES.resolve("console-stale.png"), false);
+        ofTheLost.click("#more a").await("document.querySelector('#node')?.textContent === 'ap-a'");
+        phone.picture(PICTURES.resolve("console-phone-region-lost.png"), true);
         ann.await(
                         "!document.querySelector('#served').innerText.includes('us') && document.querySelector('#served').innerText.startsWith('served by')")
                 .await(shown(12));
@@ -122,6 +132,8 @@ class ConsoleSystemTest {
         console.await("document.querySelectorAll('[data-health=healthy]').length === 3")
                 .await("document.querySelectorAll('.shard[data-leader=us-a]').length === " + SHARDS);
         drainAndUndo(console, "ap-a");
+        console.await(
+                "fetch('/console/state').then((it) => it.json()).then(({lines}) => lines.ackP99Ms.at(-1) === null && lines.ackP99Ms.some(Boolean))");
         for (Page each : List.of(console, phone, ann, bob)) {
             each.assertNoProblems();
         }

@@ -117,6 +117,24 @@ final class Page {
         return this;
     }
 
+    /** The pause between the clicks is long enough for a request to end. */
+    Page doubleClick(String selector) {
+        ask("doubleClick", Map.of("selector", selector));
+        return this;
+    }
+
+    /** By the formula of WCAG, which asks for 4.5. */
+    void assertBadgesHaveContrast() {
+        assertEquals("[]", evaluate("""
+                [...document.querySelectorAll('.badge')].filter((badge) => {
+                  const luminance = (colour) => colour.match(/[0-9.]+/g).slice(0, 3).map((part) => part / 255)
+                    .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4))
+                    .reduce((sum, part, index) => sum + part * [0.2126, 0.7152, 0.0722][index], 0.05);
+                  const { color, backgroundColor } = getComputedStyle(badge);
+                  return Math.abs(Math.log(luminance(color) / luminance(backgroundColor))) < Math.log(4.5);
+                }).map((badge) => badge.className)""").toString());
+    }
+
     /** Closes every page of the browser. */
     static void closeAll(NodeJs nodeJs) {
         new Page(nodeJs).ask("closeAll", Map.of());

@@ -62,6 +62,7 @@ class WrongIdentityIT {
             "skein.node.v1.Leases",
             "skein.node.v1.NodeProgress",
             "skein.node.v1.NodeService",
+            "skein.node.v1.NodeUsage",
             "skein.admin.v1.Admin");
 
     static final Set<String> CLIENT_SERVICES = Set.of(

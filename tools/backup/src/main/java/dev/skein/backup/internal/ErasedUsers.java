@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The users that the backup or the restore's cluster lists as erased, each with the time by which their messages had
@@ -16,16 +17,22 @@ import java.util.TreeMap;
  */
 final class ErasedUsers {
 
-    private final Map<String, Long> listed = new HashMap<>();
+    private final Map<String, Long> listed;
 
     /** The cluster's erasures that the backup lacks. None of its files reflects them. */
-    private final Map<String, Long> unlisted = new TreeMap<>();
+    private final Map<String, Long> unlisted;
+
+    /** Whose erasures count. The empty name stands for the whole cluster. */
+    private final List<String> namespaces;
 
     private long newestListedMillis = -1;
     private long newestUnlistedMillis = -1;
     private boolean recorded;
 
     ErasedUsers(Increment increment, List<TokenRevocation> ofCluster) {
+        listed = new HashMap<>();
+        unlisted = new TreeMap<>();
+        namespaces = List.of("");
         increment.readKeys(page -> {
             recorded |= page.getRecordsErasures();
             for (TokenRevocation each : page.getErasedUsersList()) {
@@ -39,6 +46,20 @@ final class ErasedUsers {
                 newestUnlistedMillis = Math.max(newestUnlistedMillis, each.getBeforeMs());
             }
         }
+    }
+
+    private ErasedUsers(ErasedUsers all, List<String> namespaces) {
+        this.listed = all.listed;
+        this.unlisted = all.unlisted;
+        this.namespaces = namespaces;
+        this.newestListedMillis = all.newestListedMillis;
+        this.newestUnlistedMillis = all.newestUnlistedMillis;
+        this.recorded = all.recorded;
+    }
+
+    /** With the users who were erased only in a namespace, under its name in the backup or in the cluster. */
+    ErasedUsers in(String source, String target) {
+        return new ErasedUsers(this, Stream.of("", source, target).distinct().toList());
     }
 
     /** False if the increment cannot tell whether anybody was erased. */
@@ -60,9 +81,10 @@ final class ErasedUsers {
         if (!mayBeErased(writtenMillis, coveredMillis)) {
             return false;
         }
-        String hash = Authors.hash(user);
-        return listed.getOrDefault(hash, -1L) >= Math.max(writtenMillis, coveredMillis)
-                || unlisted.getOrDefault(hash, -1L) >= writtenMillis;
+        return namespaces.stream()
+                .map(namespace -> Authors.hash(namespace, user))
+                .anyMatch(hash -> listed.getOrDefault(hash, -1L) >= Math.max(writtenMillis, coveredMillis)
+                        || unlisted.getOrDefault(hash, -1L) >= writtenMillis);
     }
 
     /** Identifies the erasures that the backup lacks. */

@@ -169,7 +169,10 @@ public final class RestoreRun {
         long supersedeFromMillis = point.options().undoRemovals() ? plan.gapsCompleteMillis() : Long.MAX_VALUE;
         long messages = namespace.getRestoring()
                 ? new NamespaceImport(plan, new TargetShards(calls, namespace, supersedeFromMillis), meter, fileBytes)
-                        .run(RestorePlan.untilMillis(point.options()), point.erased(), losses)
+                        .run(
+                                RestorePlan.untilMillis(point.options()),
+                                point.erased().in(plan.name(), spec.getName()),
+                                losses)
                 : 0;
         notes.addAll(plan.notes());
         notes.addAll(losses.notes());

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -31,6 +32,12 @@ public final class EraseUserCommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "USER", description = "The subject of their tokens.")
     private String user = "";
+
+    @Option(
+            names = "--namespace",
+            paramLabel = "NAME",
+            description = "Only in this namespace. Default: in all that the credential manages.")
+    private @Nullable String namespace;
 
     @Option(
             names = "--resume",
@@ -55,14 +62,20 @@ public final class EraseUserCommand implements Callable<Integer> {
         Duration patience = Durations.parse("--wait-timeout", timeout);
         Output output = cluster.output();
         confirmation.require(
-                List.of(), "Revoke the tokens of " + user + " and erase their messages in all namespaces?");
+                List.of(),
+                "Revoke the tokens of " + user + " and erase their messages in "
+                        + (namespace == null ? "all namespaces" : namespace) + "?");
         cursor = resume;
         Thread interrupted = new Thread(() -> offerResume(output));
         Runtime.getRuntime().addShutdownHook(interrupted);
         try (SkeinClient client = cluster.connect()) {
             return print(
                     BlockingClient.await(
-                            client.erasure().eraseUser(user, resume, patience, step -> progress(step, output))),
+                            namespace == null
+                                    ? client.erasure().eraseUser(user, resume, patience, step -> progress(step, output))
+                                    : client.erasure()
+                                            .eraseUserIn(
+                                                    namespace, user, resume, patience, step -> progress(step, output))),
                     output);
         } finally {
             Runtime.getRuntime().removeShutdownHook(interrupted);

@@ -50,7 +50,7 @@ public final class KeysCommand extends CommandGroup {
                             paramLabel = "PERMISSIONS=CHANNELS",
                             required = true,
                             description =
-                                    "publish, subscribe, history, presence, delete or import on namespace:name, namespace:prefix* or *; admin, delete_namespace, backup, restore, recover or audit on *. May be given several times.")
+                                    "publish, subscribe, history, presence, delete or import on namespace:name, namespace:prefix* or *; admin or audit on namespace:* or *; delete_namespace, backup, restore or recover on *. May be given several times.")
                     List<String> allow,
             @Option(
                             names = "--label",
@@ -149,7 +149,15 @@ public final class KeysCommand extends CommandGroup {
                             paramLabel = "SECONDS",
                             description = "With --id: the token's exp claim. The revocation then expires with it.")
                     @Nullable
-                    Long exp) {
+                    Long exp,
+            @Option(
+                            names = "--namespace",
+                            paramLabel = "NAME",
+                            description = "With --subject: only the tokens whose capabilities name this namespace.")
+                    @Nullable
+                    String namespace) {
+        Checks.check(
+                namespace == null || subject != null, "--namespace", String.valueOf(namespace), "only with --subject");
         if (subject == null == (id == null)) {
             throw new IllegalArgumentException("--subject, --id: none or both (expected: one of them)");
         }
@@ -159,7 +167,10 @@ public final class KeysCommand extends CommandGroup {
         }
         try (SkeinClient client = cluster.connect()) {
             if (subject != null) {
-                BlockingClient.await(client.admin().revokeSubject(subject));
+                BlockingClient.await(
+                        namespace == null
+                                ? client.admin().revokeSubject(subject)
+                                : client.admin().revokeSubject(namespace, subject));
             } else if (exp != null) {
                 BlockingClient.await(client.admin().revokeToken(String.valueOf(id), Instant.ofEpochSecond(exp)));
             } else {

@@ -109,6 +109,9 @@ final class NamespaceOptions {
             description = "Subscribers that get join and leave events: NONE, ASKED or ALL.")
     private @Nullable Told told;
 
+    @Mixin
+    private QuotaOptions quota = new QuotaOptions();
+
     /** Who is told who comes and goes. */
     enum Told {
         NONE,
@@ -131,6 +134,8 @@ final class NamespaceOptions {
                 spec.autoHome(),
                 "changes",
                 spec.changes(),
+                "quota",
+                QuotaOptions.json(spec.quota()),
                 "regions",
                 spec.regions(),
                 "voters",
@@ -173,7 +178,7 @@ final class NamespaceOptions {
     NamespaceSpec.Builder spec(String name) {
         NamespaceSpec.Builder spec = NamespaceSpec.builder(name);
         Optional.ofNullable(preset).ifPresent(spec::preset);
-        spec.rooms(rooms.options(name));
+        spec.rooms(rooms.options(name)).quota(quota.quota());
         payload().ifPresent(spec::payload);
         Optional.ofNullable(changes).ifPresent(spec::changes);
         placement.goal().ifPresent(spec::survivalGoal);
@@ -194,7 +199,7 @@ final class NamespaceOptions {
                 .retentionChange(retentionChange())
                 .presenceChange(presenceChange());
         Optional.ofNullable(preset).ifPresent(change::preset);
-        change.rooms(rooms.options(name));
+        change.rooms(rooms.options(name)).quota(quota.quota());
         payload().ifPresent(change::payload);
         placement.goal().ifPresent(change::survivalGoal);
         placement.home().ifPresent(change::homeRegion);

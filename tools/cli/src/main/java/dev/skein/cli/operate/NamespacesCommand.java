@@ -9,6 +9,7 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.NamespaceUsage;
 import dev.skein.client.admin.Retention;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Sizes;
@@ -37,6 +38,50 @@ public final class NamespacesCommand extends CommandGroup {
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), BlockingClient.await(client.admin().namespaces()));
         }
+    }
+
+    @Command(name = "usage", description = "Prints what each namespace stores and uses, and its quota.")
+    void usage(@Mixin ClusterOptions cluster) {
+        try (SkeinClient client = cluster.connect()) {
+            List<NamespaceUsage> all = BlockingClient.await(client.admin().usage());
+            var table = new Output.Table("NAMESPACE", "STORED BYTES", "QUOTA", "MESSAGES", "CONNECTIONS");
+            for (NamespaceUsage each : all) {
+                long quota = each.quota().storedBytes().orElse(0);
+                String partial = each.shardsNotCounted() == 0 ? "" : "at least ";
+                table.row(
+                        each.namespace(),
+                        partial + each.storedBytes(),
+                        quota == 0 ? "none" : Sizes.format(quota),
+                        partial + each.messages(),
+                        each.connections());
+            }
+            cluster.output()
+                    .print(
+                            Json.of(
+                                    "namespaces",
+                                    all.stream()
+                                            .map(NamespacesCommand::usageJson)
+                                            .toList()),
+                            table);
+        }
+    }
+
+    private static Map<String, Object> usageJson(NamespaceUsage usage) {
+        return Json.of(
+                "namespace",
+                usage.namespace(),
+                "epoch",
+                Long.toUnsignedString(usage.epoch()),
+                "storedBytes",
+                usage.storedBytes(),
+                "messages",
+                usage.messages(),
+                "connections",
+                usage.connections(),
+                "shardsNotCounted",
+                usage.shardsNotCounted(),
+                "quota",
+                QuotaOptions.json(usage.quota()));
     }
 
     @Command(name = "create", description = "Creates a namespace.")

@@ -1,6 +1,5 @@
 package dev.skein.cli.transfer;
 
-import java.util.HexFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -11,6 +10,7 @@ import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -86,6 +86,7 @@ final class ImportedSoFar {
     }
 
     private static String hash(String source) {
-        return HexFormat.of().formatHex(Hashing.sha256().hashString(source, UTF_8).asBytes(), 0, HASH_DIGITS / 2);
+        return HexFormat.of()
+                .formatHex(Hashing.sha256().hashString(source, UTF_8).asBytes(), 0, HASH_DIGITS / 2);
     }
 }

@@ -1,9 +1,9 @@
 package dev.skein.cli.transfer;
 
-import com.google.common.base.CharMatcher;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.google.common.base.CharMatcher;
 import dev.skein.core.Checks;
 import dev.skein.wire.RoomChanges;
 import java.time.Instant;
@@ -39,7 +39,7 @@ sealed interface Line {
             .build();
 
     CharMatcher SURROGATE = CharMatcher.inRange(Character.MIN_SURROGATE, Character.MAX_SURROGATE);
-Pattern LONE_SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}]");
+    Pattern LONE_SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}]");
 
     /** The name without a namespace. */
     String room();
@@ -124,7 +124,12 @@ Pattern LONE_SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}]");
     /** As JSON. Half a surrogate pair, which a cut emoji leaves, is escaped, because UTF-8 cannot hold it. */
     static String text(@Nullable Object value) {
         String json = JSON.writeValueAsString(value);
-        return SURROGATE.matchesNoneOf(json) ? json : LONE_SURROGATE.matcher(json).replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
+        return SURROGATE.matchesNoneOf(json)
+                ? json
+                : LONE_SURROGATE
+                        .matcher(json)
+                        .replaceAll(half ->
+                                "\\\\u" + Integer.toHexString(half.group().charAt(0)));
     }
 
     static <T> List<T> orEmpty(@Nullable List<T> list) {

@@ -1,6 +1,5 @@
 package dev.skein.cli.transfer;
 
-import java.util.concurrent.Semaphore;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 

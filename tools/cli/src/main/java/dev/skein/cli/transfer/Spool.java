@@ -1,8 +1,5 @@
 package dev.skein.cli.transfer;
 
-import java.util.Comparator;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.BufferedWriter;
@@ -11,10 +8,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Groups lines by room. They stay in memory while the heap has space, and otherwise all go to temporary files that only
@@ -77,7 +77,9 @@ final class Spool implements AutoCloseable {
     private void passOn(Consumer<List<Line>> each) {
         Map<String, List<Line>> rooms = held.stream().collect(Collectors.groupingBy(Line::room));
         held.clear();
-        rooms.values().stream().sorted(Comparator.comparingInt(room -> -room.size())).forEach(each);
+        rooms.values().stream()
+                .sorted(Comparator.comparingInt(room -> -room.size()))
+                .forEach(each);
     }
 
     @Override

@@ -1,15 +1,15 @@
 package dev.skein.cli.transfer;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SpoolTest {
@@ -29,6 +29,10 @@ class SpoolTest {
         }
 
         assertEquals(70, rooms.size());
-        assertEquals(Set.copyOf(lines.stream().collect(Collectors.groupingBy(Line::room)).values()), Set.copyOf(rooms));
+        assertEquals(
+                Set.copyOf(lines.stream()
+                        .collect(Collectors.groupingBy(Line::room))
+                        .values()),
+                Set.copyOf(rooms));
     }
 }

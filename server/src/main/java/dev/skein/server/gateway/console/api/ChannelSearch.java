@@ -74,12 +74,18 @@ final class ChannelSearch {
         this.shards = shards;
         this.shardCount = shardCount;
         String qualifier = namespace + ":";
-        String text = search.startsWith(qualifier) ? search.substring(qualifier.length()) : search;
+        String stripped = search.strip();
+        String text = stripped.startsWith(qualifier) ? stripped.substring(qualifier.length()) : stripped;
         boolean byPrefix = text.endsWith("*");
         nameOffset = qualifier.length();
         prefix = qualifier + (byPrefix ? text.substring(0, text.length() - 1) : "");
         part = byPrefix ? "" : text.toLowerCase(Locale.ROOT);
         batch = Math.max(PAGE_CHANNELS + 1, part.isEmpty() ? 0 : Math.min(BATCH_MAX, EXAMINED_MAX / shardCount));
+    }
+
+    /** What every name that it examines begins with, after the namespace. */
+    String namePrefix() {
+        return prefix.substring(nameOffset);
     }
 
     /** @param after the {@code next} of the previous page; empty for the first page */

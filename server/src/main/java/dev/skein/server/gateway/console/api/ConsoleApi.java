@@ -2,16 +2,23 @@ package dev.skein.server.gateway.console.api;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.Namespace;
-import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.GroupRules;
 import dev.skein.replication.control.NamespaceLifecycle;
+import dev.skein.server.access.ChangeRights;
+import dev.skein.server.admin.TenantScope;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.consumer.ConsumerGroups;
+import dev.skein.server.gateway.api.AdminApi;
+import dev.skein.server.gateway.api.ApiResponse;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.AdminCalls;
+import dev.skein.server.peer.RelayedCredential;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.wire.Errors;
 import java.util.Map;
@@ -20,13 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The requests of the channel and group pages. The transport has checked that the operator has the permission
- * {@code admin}; a request that touches messages also checks the permission on its channel. Refusals are a
+ * The requests of all pages but the cluster's. The transport has only authenticated the operator, so each request
+ * checks the permission that it needs. Refusals are a
  * {@link ReplicationException}, or an {@link IllegalArgumentException} for a malformed request. Thread-safe; called on
  * event loops.
  */
@@ -35,13 +43,20 @@ public final class ConsoleApi {
     /** The name of the request that {@link #tail} serves. */
     public static final String TAIL = "tail";
 
+    /** Begins the names of the requests that {@link #admin} serves. */
+    public static final String ADMIN = "admin/";
+
     private static final Map<String, Method> METHODS = Map.ofEntries(
-            Map.entry("namespaces", (api, arguments, operator) -> api.namespaces()),
             Map.entry(
-                    "namespace",
+                    "session",
                     (api, arguments, operator) ->
-                            CompletableFuture.completedFuture(NamespaceJson.settings(api.namespace(arguments)))),
-            Map.entry("size", ConsoleApi::size),
+                            CompletableFuture.completedFuture(OperatorRights.ofCluster(operator))),
+            Map.entry(
+                    "rights",
+                    (api, arguments, operator) -> CompletableFuture.completedFuture(
+                            OperatorRights.onChannel(operator, arguments.requiredText("channel")))),
+            Map.entry("namespaces", (api, arguments, operator) -> api.namespaces(operator)),
+            Map.entry("namespace", ConsoleApi::namespace),
             Map.entry("channels", ConsoleApi::channels),
             Map.entry("messages", (api, arguments, operator) -> api.reads.page(arguments, operator)),
             Map.entry("message", (api, arguments, operator) -> api.reads.message(arguments, operator)),
@@ -54,14 +69,11 @@ public final class ConsoleApi {
             Map.entry("publish", (api, arguments, operator) -> api.actions.publish(arguments, operator)),
             Map.entry("delete", (api, arguments, operator) -> api.actions.delete(arguments, operator)),
             Map.entry("purge", (api, arguments, operator) -> api.actions.purge(arguments, operator)),
-            Map.entry("retry", (api, arguments, operator) -> api.groupAdmin.retry(arguments, operator)),
-            Map.entry("skip", (api, arguments, operator) -> api.groupAdmin.skip(arguments, operator)),
-            Map.entry("reset", (api, arguments, operator) -> api.groupAdmin.reset(arguments, operator)),
-            Map.entry("groups", (api, arguments, operator) -> api.groups.list().thenApply(GroupJson::list)),
             Map.entry(
-                    "group",
+                    "groups",
                     (api, arguments, operator) ->
-                            api.groups.describe(arguments.requiredText("name")).thenApply(GroupJson::details)));
+                            api.groups.list(api.managedBy(operator)).thenApply(GroupJson::list)),
+            Map.entry("group", ConsoleApi::group));
 
     private static final int REQUESTS_MAX = 64;
     private static final int SEARCHES_MAX = 4;
@@ -73,7 +85,7 @@ public final class ConsoleApi {
 
     private final MessagingServices services;
     private final ConsumerGroups groups;
-    private final GroupAdmin groupAdmin;
+    private final AdminApi admin;
     private final Executor blocking;
     private final MessageReads reads;
     private final FoldedPages folded;
@@ -82,8 +94,8 @@ public final class ConsoleApi {
 
     /** @param blocking runs reads of local replicas; may refuse work */
     public ConsoleApi(
-            MessagingServices services, ConsumerGroups groups, GroupAdmin groupAdmin, Audit audit, Executor blocking) {
-        this.groupAdmin = groupAdmin;
+            MessagingServices services, ConsumerGroups groups, AdminCalls admin, Audit audit, Executor blocking) {
+        this.admin = new AdminApi(admin);
         this.services = services;
         this.groups = groups;
         this.blocking = blocking;
@@ -95,10 +107,20 @@ public final class ConsoleApi {
 
     /** Whether a request of this name exists. */
     public static boolean has(String name) {
-        return name.equals(TAIL) || METHODS.containsKey(name);
+        return name.equals(TAIL)
+                || METHODS.containsKey(name)
+                || (name.startsWith(ADMIN) && AdminApi.METHODS.containsKey(name.substring(ADMIN.length())));
     }
 
-    /** Serves a request other than {@link #TAIL}. The result is a JSON object. */
+    /** Serves a method of the admin API, which checks the credential itself. */
+    public CompletableFuture<ApiResponse> admin(String name, byte[] body, Operator operator) {
+        return admin.call(
+                name.substring(ADMIN.length()),
+                body,
+                new RelayedCredential(operator.authorization(), operator.address()));
+    }
+
+    /** Serves any other request than {@link #TAIL}. The result is a JSON object. */
     public CompletableFuture<String> call(String name, byte[] body, Operator operator) {
         Method method = Objects.requireNonNull(METHODS.get(name), name);
         return requests.run(() -> method.call(this, Arguments.parse(body), operator))
@@ -123,41 +145,52 @@ public final class ConsoleApi {
         tail.start(Start.newBuilder().setPosition(after).build());
     }
 
-    private CompletableFuture<ObjectNode> namespaces() {
+    private CompletableFuture<ObjectNode> namespaces(Operator operator) {
         ObjectNode json = MessageJson.object();
         ArrayNode names = json.putArray("namespaces");
         services.parts().replication().control().getNamespacesList().stream()
                 .map(Namespace::getSpec)
                 .map(spec -> spec.getName())
+                .filter(name -> operator.may(caller -> caller.mayKnow(name)))
                 .sorted()
                 .forEach(names::add);
         return CompletableFuture.completedFuture(json);
     }
 
-    private Namespace namespace(Arguments arguments) {
+    private CompletableFuture<ObjectNode> namespace(Arguments arguments, Operator operator) {
         String name = arguments.requiredText("namespace");
         ChannelName.checkNamespace(name);
-        return NamespaceLifecycle.find(services.parts().replication().control(), name)
+        operator.require(caller -> caller.mayKnow(name));
+        Namespace found = NamespaceLifecycle.find(services.parts().replication().control(), name)
                 .orElseThrow(() -> new ReplicationException(services.shards().unknown(name)));
+        return CompletableFuture.completedFuture(NamespaceJson.settings(found));
     }
 
-    private CompletableFuture<ObjectNode> size(Arguments arguments, Operator operator) {
-        NamespaceSpec spec = namespace(arguments).getSpec();
-        long shard = arguments.requiredNumber("shard", 0);
-        Checks.check(shard < spec.getShards(), "shard", shard, "0 to " + (spec.getShards() - 1));
-        ReplicaChannels shards = new ReplicaChannels(services, blocking, spec.getName(), operator);
-        return searches.run(() -> shards.read((int) shard, "", arguments.text("after"), NamespaceJson.SIZE_CHANNELS))
-                .thenApply(NamespaceJson::size);
+    private Predicate<ConsumerGroup> managedBy(Operator operator) {
+        operator.require(caller -> caller.mayManage(caller.tenant()));
+        return operator.tenant().isEmpty() ? _ -> true : new TenantScope(operator.tenant(), groups.state())::owns;
+    }
+
+    private CompletableFuture<ObjectNode> group(Arguments arguments, Operator operator) {
+        String name = arguments.requiredText("name");
+        if (!managedBy(operator).test(groups.find(name))) {
+            throw new ReplicationException(GroupRules.notFound(name));
+        }
+        return groups.describe(name).thenApply(GroupJson::details);
     }
 
     private CompletableFuture<ObjectNode> channels(Arguments arguments, Operator operator) {
         String namespace = arguments.requiredText("namespace");
         ChannelName.checkNamespace(namespace);
+        operator.require(caller -> caller.mayKnow(namespace));
         NamespaceFacts facts = services.shards()
                 .namespace(namespace)
                 .orElseThrow(() -> new ReplicationException(services.shards().unknown(namespace)));
-        ReplicaChannels shards = new ReplicaChannels(services, blocking, namespace, operator);
+        ReplicaChannels shards = new ReplicaChannels(services, blocking, namespace);
         ChannelSearch search = new ChannelSearch(shards, namespace, facts.shards(), arguments.text("search"));
+        if (!operator.may(caller -> caller.mayManage(namespace))) {
+            operator.require(caller -> new ChangeRights(caller).mayCover(namespace, search.namePrefix(), ""));
+        }
         return searches.run(() -> search.page(arguments.text("after"))).thenApply(ConsoleApi::json);
     }
 

@@ -43,6 +43,7 @@ final class GroupJson {
                         .put("serial", message.getSerial())
                         .put("attempts", message.getAttempts())
                         .put("retryMs", message.getRetryMs())
+                        .put("failedMs", message.getFailedMs())
                         .put("reason", message.getReason())
                         .put("problem", message.getProblem()));
         ArrayNode shards = json.putArray("shards");

@@ -1,18 +1,13 @@
 package dev.skein.server.gateway.console.api;
 
-import dev.skein.proto.admin.v1.ChannelSummary;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.ShardPlacement;
-import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A namespace's settings, and the size of its channels. */
+/** A namespace's settings. */
 final class NamespaceJson {
-    /** Channels that one request adds up. The page asks again for the rest. */
-    static final int SIZE_CHANNELS = 1_000;
 
     private NamespaceJson() {}
 
@@ -38,6 +33,10 @@ final class NamespaceJson {
                 .put("restoring", namespace.getRestoring())
                 .put("backupMs", namespace.getBackupMs());
         spec.getRegionsList().forEach(json.putArray("regions")::add);
+        json.putObject("quota")
+                .put("storedBytes", spec.getQuota().getStoredBytes())
+                .put("writesPerSecond", spec.getQuota().getWritesPerSecond())
+                .put("connections", spec.getQuota().getConnections());
         var retention = spec.getRetention();
         json.putObject("retention")
                 .put("ageMs", retention.getAgeMs())
@@ -56,27 +55,6 @@ final class NamespaceJson {
                 .getAllFields()
                 .forEach((field, value) -> edge.put(field.getJsonName(), word(value, "EDGE_[A-Z]+_")));
         return json;
-    }
-
-    /** @param page empty if no replica has responded */
-    static ObjectNode size(Optional<List<ChannelSummary>> page) {
-        List<ChannelSummary> channels = page.orElse(List.of());
-        return MessageJson.object()
-                .put("available", page.isPresent())
-                .put("channels", channels.size())
-                .put(
-                        "messages",
-                        channels.stream()
-                                .mapToLong(channel -> channel.getLastSerial() - channel.getFirstSerial() + 1)
-                                .sum())
-                .put(
-                        "bytes",
-                        channels.stream().mapToLong(ChannelSummary::getBytes).sum())
-                .put(
-                        "next",
-                        channels.size() < SIZE_CHANNELS
-                                ? null
-                                : channels.getLast().getChannel());
     }
 
     private static String word(Object value, String prefix) {

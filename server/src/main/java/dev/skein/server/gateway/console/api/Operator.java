@@ -27,6 +27,16 @@ public record Operator(@Nullable Caller caller, String address, String authoriza
         return caller == null ? null : check.apply(caller);
     }
 
+    /** Whether a permission check passes. */
+    public boolean may(Function<Caller, @Nullable Error> check) {
+        return denial(check) == null;
+    }
+
+    /** The only namespace that its credential reaches; empty if there is no such one. */
+    String tenant() {
+        return caller == null ? "" : caller.tenant();
+    }
+
     /** @throws ReplicationException if the permission check fails */
     public void require(Function<Caller, @Nullable Error> check) {
         Error denied = denial(check);
@@ -47,7 +57,7 @@ public record Operator(@Nullable Caller caller, String address, String authoriza
     }
 
     Audit.Action action(String name, String target, String details) {
-        return new Audit.Action(actor(), address, name, target, details + " via=console");
+        return Audit.Action.of(caller, address, name, target, details + " via=console");
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.skein.proto.client.v1.Room;
 import dev.skein.server.messaging.room.RoomReads;
 import dev.skein.server.peer.Requester;
 import dev.skein.wire.RoomChanges;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ArrayNode;
@@ -16,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 record ParticipantReads(RoomReads ofNode) {
 
     private static final int PAGE_PARTICIPANTS = 50;
+    private static final int SEARCHED_PARTICIPANTS = 1_000;
 
     CompletableFuture<ObjectNode> room(Arguments arguments, Operator operator) {
         Requester requester = operator.requester();
@@ -26,17 +28,19 @@ record ParticipantReads(RoomReads ofNode) {
         return ofNode.onBehalfOf(requester).describe(request).thenApply(described -> json(described.getRoom()));
     }
 
-    /** The page {@code after} a name, of the participants or of the {@code banned} users. */
+    /** The page {@code after} a name, of the participants or of the {@code banned} users. With a {@code search}, it has those of a larger page whose name contains it. */
     CompletableFuture<ObjectNode> page(Arguments arguments, Operator operator) {
+        String part = arguments.text("search").strip().toLowerCase(Locale.ROOT);
+        int limit = part.isEmpty() ? PAGE_PARTICIPANTS : SEARCHED_PARTICIPANTS;
         ListParticipantsRequest request = ListParticipantsRequest.newBuilder()
                 .setChannel(operator.readable(arguments))
                 .setAfter(arguments.text("after"))
                 .setBanned(arguments.flag("banned"))
-                .setLimit(PAGE_PARTICIPANTS)
+                .setLimit(limit)
                 .build();
         return ofNode.onBehalfOf(operator.requester())
-                .participants(request, PAGE_PARTICIPANTS)
-                .thenApply(ParticipantReads::json);
+                .participants(request, limit)
+                .thenApply(page -> json(page, part));
     }
 
     private static ObjectNode json(Room room) {
@@ -48,10 +52,12 @@ record ParticipantReads(RoomReads ofNode) {
                 .put("participants", room.getParticipants());
     }
 
-    private static ObjectNode json(ListParticipantsResponse page) {
+    private static ObjectNode json(ListParticipantsResponse page, String part) {
         ObjectNode json = MessageJson.object().put("next", page.getNext().isEmpty() ? null : page.getNext());
         ArrayNode participants = json.putArray("participants");
-        page.getParticipantsList()
+        page.getParticipantsList().stream()
+                .filter(participant ->
+                        participant.getUser().toLowerCase(Locale.ROOT).contains(part))
                 .forEach(participant -> participants
                         .addObject()
                         .put("user", participant.getUser())

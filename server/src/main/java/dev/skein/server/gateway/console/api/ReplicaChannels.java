@@ -15,7 +15,6 @@ import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerErrors;
-import dev.skein.server.peer.RelayedCredential;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,20 +35,18 @@ final class ReplicaChannels implements ChannelSearch.Shards {
     private final MessagingServices services;
     private final Executor blocking;
     private final String namespace;
-    private final Operator operator;
-    private final NodeId self;
+
     private final long deadlineNanos;
 
     /** A search waits for a node once, and not once per shard. */
     private final Set<NodeId> unresponsive = ConcurrentHashMap.newKeySet();
 
     /** @param blocking runs the reads of local replicas */
-    ReplicaChannels(MessagingServices services, Executor blocking, String namespace, Operator operator) {
+    ReplicaChannels(MessagingServices services, Executor blocking, String namespace) {
         this.services = services;
         this.blocking = blocking;
         this.namespace = namespace;
-        this.operator = operator;
-        this.self = services.parts().self().node();
+
         this.deadlineNanos = services.parts().time().nanoTime() + SEARCH_TIMEOUT.toNanos();
     }
 
@@ -94,18 +91,10 @@ final class ReplicaChannels implements ChannelSearch.Shards {
         if (unresponsive.contains(replica.node())) {
             throw new ReplicationException(Reason.REASON_NO_REPLICA, "node " + replica.node() + " does not respond");
         }
-        return remote(replica, request).whenComplete((response, failure) -> {
+        return replica.call(AdminGrpc.getListChannelsMethod(), request).whenComplete((response, failure) -> {
             if (failure != null && PeerErrors.ofRead(failure).getReason() == Reason.REASON_READ_NOT_CONFIRMED) {
                 unresponsive.add(replica.node());
             }
         });
-    }
-
-    /** A gateway's certificate permits no admin call, so a gateway passes on the operator's credential. */
-    private CompletableFuture<ListChannelsResponse> remote(Peer replica, ListChannelsRequest request) {
-        return services.shards().node(self).isEmpty()
-                ? new RelayedCredential(operator.authorization(), operator.address())
-                        .call(replica.channel(), AdminGrpc.getListChannelsMethod(), request, replica.timeout())
-                : replica.call(AdminGrpc.getListChannelsMethod(), request);
     }
 }

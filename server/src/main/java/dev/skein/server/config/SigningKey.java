@@ -1,4 +1,4 @@
-package dev.skein.server.consumer.webhook;
+package dev.skein.server.config;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -10,7 +10,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** A symmetric key of the Standard Webhooks specification. No error message contains it. Immutable. */
-final class SigningKey {
+public final class SigningKey {
     private static final String PREFIX = "whsec_";
     private static final String ALGORITHM = "HmacSHA256";
     private static final int BYTES_MIN = 24;
@@ -23,24 +23,28 @@ final class SigningKey {
         key = new SecretKeySpec(bytes, ALGORITHM);
     }
 
-    static String generateSecret() {
+    public static String generateSecret() {
         byte[] bytes = new byte[GENERATED_BYTES];
         new SecureRandom().nextBytes(bytes);
         return PREFIX + Base64.getEncoder().encodeToString(bytes);
     }
 
-    static SigningKey parse(String secret) {
-        byte[] bytes = decode(secret);
+    static boolean isSecret(String text) {
+        int bytes = decode(text).length;
+        return bytes >= BYTES_MIN && bytes <= BYTES_MAX;
+    }
+
+    public static SigningKey parse(String secret) {
         Checks.check(
-                bytes.length >= BYTES_MIN && bytes.length <= BYTES_MAX,
+                isSecret(secret),
                 "webhook.secret",
                 "not shown",
                 PREFIX + " and " + BYTES_MIN + " to " + BYTES_MAX + " bytes in base64; leave it out to get one");
-        return new SigningKey(bytes);
+        return new SigningKey(decode(secret));
     }
 
     /** The value of the header {@code webhook-signature}. */
-    String sign(String id, long epochSeconds, byte[] body) {
+    public String sign(String id, long epochSeconds, byte[] body) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);

@@ -1,0 +1,26 @@
+package dev.skein.server.config;
+
+import java.net.URI;
+import java.util.Optional;
+
+/** How a node reports what it does, besides metrics. */
+public record Telemetry(LogFormat logFormat, Optional<Tracing> tracing) {
+
+    /** Of the node's own log. */
+    public enum LogFormat {
+        TEXT,
+        JSON
+    }
+
+    /** @param sampleOneIn of the publishes without a trace context; 0: none */
+    public record Tracing(URI endpoint, long sampleOneIn) {}
+
+    static Telemetry read(Section node) {
+        return new Telemetry(
+                node.get(Options.LOG_FORMAT),
+                node.optionalSection(Options.TRACING)
+                        .map(tracing -> new Tracing(
+                                URI.create(tracing.get(Options.TRACING_ENDPOINT).strip()),
+                                tracing.get(Options.TRACING_SAMPLE))));
+    }
+}
