@@ -4750,7 +4750,7 @@ components:
         namespace:
           type: string
           description: 'Only the keys whose capabilities are all in this namespace,
-            and its own revocations. Empty: all.'
+            and no revocations. Empty: all.'
     AdminListKeysResponse:
       type: object
       properties:

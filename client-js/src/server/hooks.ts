@@ -19,7 +19,9 @@ export interface HookRequest {
   version?: string;
   channels?: string[];
   ephemeral?: boolean;
-  change?: { kind: ChangeKind; target?: number; reaction?: string; moderator?: boolean; room?: Record<string, unknown> };
+  change?: {
+    kind: ChangeKind | 'room'; target?: number; reaction?: string; moderator?: boolean; room?: Record<string, unknown>;
+  };
   /** Of a publish: the same in every attempt. */
   message_id?: string;
   thread?: number;

@@ -20,7 +20,9 @@ export interface WebhookMessage extends WebhookItem, MessageOptions {
   text: string | null;
   base64?: string;
   key?: string;
-  change?: { kind: ChangeKind; target: number; reaction: string | null; moderator: boolean; room?: RoomChange };
+  change?: {
+    kind: ChangeKind | 'room'; target: number; reaction: string | null; moderator: boolean; room?: RoomChange;
+  };
   headers: Record<string, string | null>;
   author?: { user: string; client: string; info: string | null; channelInfo: string | null };
 }

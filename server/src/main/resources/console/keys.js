@@ -17,7 +17,8 @@ const rules = ({ capabilities }) =>
   capabilities.map(({ channels, permissions }) => `${permissions.map(word).join(', ')} = ${channels}`).join('; ');
 
 function revoke({ id, label }) {
-  confirmAction('Revoke', 'Revoke this key?', `${label || id} stops working at once, and its sessions end.`, async () => {
+  const effect = `${label || id} stops working at once, and its sessions end.`;
+  confirmAction('Revoke', 'Revoke this key?', effect, async () => {
     await call('admin/revoke_key', { id });
     await read();
     byId('confirm').addEventListener('close', () => byId('key-table').focus(), { once: true });
@@ -58,6 +59,7 @@ async function create(event) {
   const permissions = [...byId('permissions').querySelectorAll(':checked')].map(({ value }) => value);
   const days = Number(byId('days').value);
   byId('create-key').disabled = true;
+  byId('secret').hidden = true;
   try {
     const { key, secret } = await call('admin/create_key', {
       key: {

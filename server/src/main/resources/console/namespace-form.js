@@ -96,8 +96,8 @@ export function showChangeForm(form, settings, changed) {
         edited.some((field) => field.removes) && 'Messages beyond a limit are removed for good.',
         edited.some((field) => field.permanent) && 'Edits and reactions cannot be switched off again.',
       ].filter(Boolean);
+      const change = request(form, edited, (field) => field.alter ?? field.create);
       confirmAction('Change', `Change ${settings.name}?`, [...lines, ...warnings].join(' '), async () => {
-        const change = request(form, edited, (field) => field.alter ?? field.create);
         await call('admin/alter_namespace', { name: settings.name, ...change });
         changed();
       });

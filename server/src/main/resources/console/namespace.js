@@ -110,6 +110,7 @@ showCreateForm(byId('create-form'), (name) => {
   location.hash = link(name);
 });
 window.addEventListener('hashchange', () => {
+  byId('confirm').close();
   byId('chosen').hidden = true;
   refresh().then(() => byId('name').scrollIntoView({ block: 'nearest' }));
 });

@@ -9,7 +9,9 @@ const root = { client: connect(rootKey), throwOnError: true } as const;
 await createNamespace({ ...root, body: { spec: { name: 'umbrella', shards: 1, quota: { stored_bytes: 1_000_000 } } } });
 const { data: { key, secret } } = await createKey({
   ...root,
-  body: { key: { capabilities: [{ channels: 'umbrella:*', permissions: ['PERMISSION_ADMIN', 'PERMISSION_PUBLISH'] }] } },
+  body: {
+    key: { capabilities: [{ channels: 'umbrella:*', permissions: ['PERMISSION_ADMIN', 'PERMISSION_PUBLISH'] }] },
+  },
 });
 
 const client = connect(`${key.id}.${secret}`);

@@ -22,6 +22,12 @@ function say(line) {
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }
 
+// A page that is being left does not count.
+function holds(number, condition) {
+  return pages.get(number).page.evaluate(condition)
+    .catch((error) => (/because of a navigation/.test(error.message) ? false : Promise.reject(error)));
+}
+
 const actions = {
   async launch() {
     const executablePath = executable();
@@ -43,7 +49,7 @@ const actions = {
   },
   async wait(number, { condition }) {
     // Asked from outside: inside, the pages' policy forbids to evaluate text.
-    for (const end = Date.now() + TIMEOUT; !(await pages.get(number).page.evaluate(condition));) {
+    for (const end = Date.now() + TIMEOUT; !(await holds(number, condition));) {
       if (Date.now() > end) {
         throw new Error(`not true within ${TIMEOUT} ms`);
       }

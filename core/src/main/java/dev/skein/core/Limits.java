@@ -174,6 +174,9 @@ public final class Limits {
     /** Admin calls a second of a tenant at one node. Five seconds' worth may come at once. Reached: QUOTA_EXCEEDED. */
     public static final int TENANT_CALLS_PER_SECOND = 20;
 
+    /** Keys that a tenant creates and users that it erases in a day, at one node. Reached: QUOTA_EXCEEDED. */
+    public static final int TENANT_RECORDS_PER_DAY = 1_000;
+
     /** API keys of a cluster below feature level 9. Reached: INVALID_ARGUMENT. */
     public static final int KEYS_MAX = 4_096;
 

@@ -76,6 +76,7 @@ class ManualCommandsIT {
                 "docs/backends.md",
                 "docs/deleting.md",
                 "docs/backup.md",
+                "docs/tenants.md",
                 "docs/tutorial-production.md"
             })
     void theCommandsWork(String page) throws IOException {

@@ -78,6 +78,14 @@ public interface ShardReplica {
         return Optional.empty();
     }
 
+    /** Somebody needs the shard's leader, so an election must not wait behind those of unused shards. */
+    default void needLeader() {}
+
+    /** Whether nothing has happened for a while, so that its report stays the same. */
+    default boolean isResting() {
+        return false;
+    }
+
     /**
      * Proposes a publish. The section must have passed the limits of {@link dev.skein.core.Limits}; its channels must be
      * the shard's, written with their namespace. Sections of one caller thread are proposed in the order of the calls.

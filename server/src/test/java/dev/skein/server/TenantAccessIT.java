@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -164,9 +166,35 @@ class TenantAccessIT {
     }
 
     @Test
+    void concurrentCallsCannotExceedATenantsPartOfTheControlState() {
+        String key = cluster.key("admin", "closed:*");
+        String capability = "{'channels':'closed:" + "x".repeat(200) + "%d','permissions':['PERMISSION_HISTORY']}";
+        String request = "{'key':{'capabilities':"
+                + IntStream.range(0, 60).mapToObj(capability::formatted).toList() + "}}";
+
+        List<AccessProbe> calls = Stream.generate(() -> cluster.storage.http("/api/admin/create_key", key, request))
+                .limit(20)
+                .toList();
+
+        long created = calls.stream()
+                .filter(call -> call.await("HTTP/1.1 (\\d+)").group(1).equals("200"))
+                .count();
+        calls.forEach(AccessProbe::close);
+        assertTrue(created == 1 || created == 2, created + " keys of 13 KiB");
+    }
+
+    @Test
     void aTenantCannotCreateAKeyForTheCluster() {
         String request = "{'key':{'capabilities':[{'channels':'*','permissions':['PERMISSION_ADMIN']}]}}";
         try (AccessProbe probe = post(cluster.storage, "/api/admin/create_key", request)) {
+            probe.await("HTTP/1.1 403");
+        }
+    }
+
+    @Test
+    void aTenantCannotBanAUserForTheFuture() {
+        String request = "{'revocation':{'subject':'ann','before_ms':9000000000000}}";
+        try (AccessProbe probe = post(cluster.storage, "/api/admin/revoke_tokens", request)) {
             probe.await("HTTP/1.1 403");
         }
     }

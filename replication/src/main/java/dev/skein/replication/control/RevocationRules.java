@@ -55,7 +55,7 @@ public final class RevocationRules {
                             : Checks.text(
                                     "revocations of namespace " + wanted.getNamespace(),
                                     "too many",
-                                    "about 50,000 at most"));
+                                    "about 30,000 at most"));
         }
         edit.add(wanted);
         store(next, edit);

@@ -157,6 +157,19 @@ public final class HostedShard implements ShardReplica {
     }
 
     @Override
+    public void needLeader() {
+        ShardLog attached = state.log;
+        if (attached != null) {
+            attached.needLeader();
+        }
+    }
+
+    @Override
+    public boolean isResting() {
+        return state.activity.isResting();
+    }
+
+    @Override
     public boolean isFenced() {
         return state.fenced.isPresent();
     }

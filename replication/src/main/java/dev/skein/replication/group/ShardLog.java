@@ -75,6 +75,9 @@ public interface ShardLog extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Somebody needs the group's leader, so an election must not wait for its turn. */
+    default void needLeader() {}
+
     /**
      * An acknowledgement.
      *

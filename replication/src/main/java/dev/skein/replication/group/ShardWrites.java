@@ -5,6 +5,9 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.RoomAction;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ImportBatch;
@@ -63,6 +66,10 @@ final class ShardWrites {
         if (refused.isPresent() && proposer.isOpen()) {
             whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
+            ShardLog attached = state.log;
+            if (attached != null && !proposer.isOpen()) {
+                attached.needLeader();
+            }
             if (refused.isEmpty() && !proposer.isOpen() && isCandidate()) {
                 proposer.awaitElection(state::notLeading);
             }
@@ -82,7 +89,7 @@ final class ShardWrites {
     private Optional<Error> exceedsQuota(SectionView section) {
         long max = machine.policy().getStoredBytesMax();
         long stored = machine.storedBytes();
-        if (max == 0 || stored < max || section.ephemeral() || isRestriction(section) || isMarker(section)) {
+        if (max == 0 || stored < max || section.ephemeral() || passesQuota(section, stored / 2 < max)) {
             return Optional.empty();
         }
         String text = Checks.text(
@@ -90,9 +97,14 @@ final class ShardWrites {
         return Optional.of(Errors.of(Reason.REASON_STORAGE_QUOTA_EXCEEDED, text, Map.of("quota", "storedBytes")));
     }
 
-    private static boolean isMarker(SectionView section) {
-        return section.messages() == 1
-                && ChangeKinds.isMarker(MessageFields.decode(section.message(0)).getChange());
+    /** A deletion always passes. Other restrictions and read markers can be repeated without end, so they have a limit. */
+    private static boolean passesQuota(SectionView section, boolean belowTwiceTheQuota) {
+        Change change = MessageFields.decode(section.message(0)).getChange();
+        boolean deletes = change.getKind() == ChangeKind.CHANGE_KIND_DELETE
+                || change.getRoom().getAction() == RoomAction.ROOM_ACTION_DELETE;
+        return isRestriction(section)
+                ? deletes || belowTwiceTheQuota
+                : section.messages() == 1 && ChangeKinds.isMarker(change) && belowTwiceTheQuota;
     }
 
     private static boolean isRestriction(SectionView section) {

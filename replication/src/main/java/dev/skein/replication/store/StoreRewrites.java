@@ -11,12 +11,16 @@ import org.jspecify.annotations.Nullable;
  * all requests that wait together share one compaction of the whole store.
  */
 public final class StoreRewrites {
+    /** However many erasures there are, rewrites take at most a fifth of the time. */
+    private static final int RESTS_PER_REWRITE = 4;
+
     private final AtomicReference<@Nullable CompletableFuture<Void>> next = new AtomicReference<>();
 
     // Of the requests that are being served. The sequence is that of the last write before them; -1 until it is
     // flushed.
     private @Nullable CompletableFuture<Void> done;
     private long sequence;
+    private long restUntilNanos = System.nanoTime();
 
     /** Completes once the rows that were removed before this call are in no file. Thread-safe. */
     public CompletableFuture<Void> request() {
@@ -29,7 +33,7 @@ public final class StoreRewrites {
      * @param hasRoom whether the disk can take so many more bytes
      */
     public void serve(RocksStore store, LongPredicate hasRoom) {
-        if (done == null) {
+        if (done == null && System.nanoTime() - restUntilNanos >= 0) {
             done = next.getAndSet(null);
             sequence = -1;
         }
@@ -42,8 +46,10 @@ public final class StoreRewrites {
         }
         // A compaction keeps the rows that an open view can see.
         if (!store.hasViewBefore(sequence) && hasRoom.test(store.bytesOnDisk())) {
+            long startNanos = System.nanoTime();
             store.compact();
             store.rewriteManifest();
+            restUntilNanos = System.nanoTime() + RESTS_PER_REWRITE * (System.nanoTime() - startNanos);
             done.complete(null);
             done = null;
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,32 @@ class RevocationRulesTest {
                         .toList());
         assertEquals(List.of(), listing.ofCredentials());
         assertNotNull(revoke(user("ann").setErasedUser(Authors.hash("ann"))));
+    }
+
+    @Test
+    void oneNamespaceCanFillOnlyItsOwnPartOfTheTable() {
+        RevocationEdit edit = new RevocationEdit(machine.state(), 7, now);
+        int added = 0;
+        for (int i = 0; i < 90_000; i++) {
+            TokenRevocation wanted = token("t" + i).setNamespace("acme").build();
+            if (edit.fits(wanted)) {
+                edit.add(wanted);
+                added++;
+            } else {
+                assertTrue(i > 20_000, "refused after " + i);
+            }
+        }
+
+        assertTrue(added <= 65_536, added + " entries");
+        assertTrue(IntStream.range(0, 1_000)
+                .allMatch(i -> edit.fits(token("t" + i).setNamespace("globex").build())));
+        Revocations revoked = Revocations.of(
+                machine.state().toBuilder().setRevocations(edit.build()).build());
+        assertEquals(
+                List.of(true, false, false),
+                Stream.of("acme", "globex", "")
+                        .map(name -> revoked.hasToken(name, "t1"))
+                        .toList());
     }
 
     @Test

@@ -1,16 +1,12 @@
 package dev.skein.server.access;
 
 import com.codahale.metrics.MetricRegistry;
-import dev.skein.core.Checks;
-import dev.skein.core.Limits;
-import dev.skein.core.RateBucket;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.control.DeadLetterChannels;
 import dev.skein.server.access.jwt.RefusalCause;
@@ -22,14 +18,12 @@ import dev.skein.server.access.token.ChannelGrant;
 import dev.skein.server.access.token.Grant;
 import dev.skein.server.access.token.TokenVerifier;
 import dev.skein.server.config.AccessConfig;
-import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -62,7 +56,7 @@ public final class AccessControl implements AutoCloseable {
     private final Map<String, Usage> usage = new ConcurrentHashMap<>();
 
     private final UserStreams userStreams = new UserStreams();
-    private final Map<String, RateBucket> tenantCalls = new ConcurrentHashMap<>();
+    private final TenantRates tenantRates = new TenantRates();
     private final UserBuffers buffers = new UserBuffers();
 
     /** Open streams whose services do not watch the credential. */
@@ -129,7 +123,7 @@ public final class AccessControl implements AutoCloseable {
                 .filter(spec -> spec.getRooms().getUserConnectionsMax() != 0)
                 .toList();
         usage.keySet().removeIf(id -> !state.keys().containsKey(id));
-        tenantCalls.keySet().removeIf(name -> !namespaces.containsKey(name));
+        tenantRates.keepOnly(namespaces.keySet());
     }
 
     /**
@@ -270,22 +264,9 @@ public final class AccessControl implements AutoCloseable {
         return namespaces.getOrDefault(name, NamespaceSpec.getDefaultInstance());
     }
 
-    /** Counts an admin call of a tenant. Returns null, or why not. */
-    @Nullable
-    Error takeCallOf(String tenant) {
-        long now = time.nanoTime();
-        RateBucket calls = tenantCalls.computeIfAbsent(
-                tenant, _ -> new RateBucket(Limits.TENANT_CALLS_PER_SECOND, TimeUnit.SECONDS.toNanos(5), now));
-        if (calls.take(1, now)) {
-            return null;
-        }
-        String expected = "at most " + Limits.TENANT_CALLS_PER_SECOND + " a second";
-        return Errors.of(
-                        Reason.REASON_QUOTA_EXCEEDED,
-                        Checks.text("admin calls of namespace " + tenant, "too many", expected))
-                .toBuilder()
-                .setRetryAfterMs(1 + (int) TimeUnit.NANOSECONDS.toMillis(calls.waitNanos(now)))
-                .build();
+    /** Of this node. */
+    TenantRates tenantRates() {
+        return tenantRates;
     }
 
     DeadLetterChannels deadLetters() {

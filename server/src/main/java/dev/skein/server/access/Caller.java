@@ -13,6 +13,7 @@ import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
 import dev.skein.server.access.token.ConnectionClaims;
@@ -175,7 +176,19 @@ public final class Caller implements UserStreams.Stream {
 
     /** Counts an admin call, if the caller manages only its tenant. Null, or why not. */
     public @Nullable Error takeAdminCall() {
-        return tenant().isEmpty() ? null : access.takeCallOf(tenant());
+        return tenant().isEmpty() ? null : access.tenantRates().takeCall(tenant(), time.nanoTime());
+    }
+
+    /**
+     * Counts a tenant's new key or erasure, of which every node keeps a record for ever.
+     *
+     * @throws ReplicationException if the tenant has made too many
+     */
+    public void takeLastingRecord() {
+        Error exceeded = tenant().isEmpty() ? null : access.tenantRates().takeRecord(tenant(), time.nanoTime());
+        if (exceeded != null) {
+            throw new ReplicationException(exceeded);
+        }
     }
 
     /** Whether a namespace may be managed, or the cluster if the name is empty. Null, or why not. */

@@ -283,13 +283,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         Reply.now(caller, () -> {
             ControlState state = replication.control();
             String namespace = request.getNamespace();
-            Revocations.Listing listing = Revocations.list(state, request.getPage(), control.wallMillis());
-            ListKeysResponse.Builder response = ListKeysResponse.newBuilder()
-                    .addAllRevocations(listing.ofTokens().stream()
-                            .filter(each ->
-                                    namespace.isEmpty() || each.getNamespace().equals(namespace))
-                            .toList())
-                    .setNextPage(listing.next());
+            ListKeysResponse.Builder response = ListKeysResponse.newBuilder();
+            // A namespace's revocations may be those of an earlier tenant of that name.
+            if (namespace.isEmpty()) {
+                Revocations.Listing listing = Revocations.list(state, request.getPage(), control.wallMillis());
+                response.addAllRevocations(listing.ofTokens()).setNextPage(listing.next());
+            }
             if (request.getPage() == 0) {
                 KeyBindings bindings = KeyBindings.of(state);
                 state.getKeysList().stream()

@@ -1,6 +1,9 @@
 package dev.skein.server.admin;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.Message;
+import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
@@ -15,8 +18,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class TenantGuard implements ServerInterceptor {
 
     private final Supplier<ControlState> control;
+
+    /** The bytes of the requests that have passed and have no response yet, by tenant. */
+    private final Multiset<String> inFlight = ConcurrentHashMultiset.create();
 
     public TenantGuard(Supplier<ControlState> control) {
         this.control = control;
@@ -44,10 +52,17 @@ public final class TenantGuard implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         TenantScope scope = new TenantScope(caller.tenant(), control.get());
+        AtomicInteger held = new AtomicInteger();
         ServerCall<Q, A> confined = new SimpleForwardingServerCall<>(call) {
             @Override
             public void sendMessage(A response) {
                 super.sendMessage((A) scope.response((Message) response));
+            }
+
+            @Override
+            public void close(Status status, Metadata trailers) {
+                inFlight.remove(scope.tenant(), held.getAndSet(0));
+                super.close(status, trailers);
             }
         };
         return new SimpleForwardingServerCallListener<>(next.startCall(confined, headers)) {
@@ -67,12 +82,19 @@ public final class TenantGuard implements ServerInterceptor {
                         throw new ReplicationException(problem);
                     }
                     if (request != null) {
-                        super.onMessage((Q) new TenantScope(caller.tenant(), control.get()).request(request));
+                        held.set(request.getSerializedSize());
+                        int others = inFlight.add(scope.tenant(), held.get());
+                        Message passed = new TenantScope(scope.tenant(), control.get(), others).request(request);
+                        if (passed instanceof CreateKeyRequest) {
+                            caller.takeLastingRecord();
+                        }
+                        super.onMessage((Q) passed);
                     }
                 } catch (ReplicationException | IllegalArgumentException refused) {
                     StatusRuntimeException status =
                             Errors.toStatus(Reply.asRefusal(refused).error());
-                    call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
+                    confined.close(
+                            status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
                     return;
                 }
                 super.onHalfClose();

@@ -28,6 +28,7 @@ import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
 import dev.skein.proto.admin.v1.RevokeKeyRequest;
 import dev.skein.proto.admin.v1.RevokeTokensRequest;
+import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.admin.v1.UpdateGroupRequest;
 import dev.skein.proto.admin.v1.UpdateWebhookRequest;
 import dev.skein.proto.error.v1.Reason;
@@ -46,8 +47,14 @@ import java.util.stream.Stream;
 /**
  * Confines one admin request and its response to a tenant. It knows every request that a tenant may send, and refuses
  * all others. Refusals are a {@link ReplicationException} or an {@link IllegalArgumentException}. Immutable.
+ *
+ * @param bytesInFlight of the tenant's other requests at this node, which the state may not show yet
  */
-public record TenantScope(String tenant, ControlState state) {
+public record TenantScope(String tenant, ControlState state, int bytesInFlight) {
+
+    public TenantScope(String tenant, ControlState state) {
+        this(tenant, state, 0);
+    }
 
     /** The rest of a namespace's settings decides what it costs and where it is stored, and is the operator's. */
     private static final List<String> OWN_SETTINGS = List.of(
@@ -74,7 +81,8 @@ public record TenantScope(String tenant, ControlState state) {
     public Message request(Message request) {
         Namespace namespace = NamespaceLifecycle.require(state, tenant);
         return switch (request) {
-            case AlterNamespaceRequest alter -> growing(alter(alter));
+            case AlterNamespaceRequest alter ->
+                alter.hasRooms() || alter.hasEdge() ? growing(alter(alter)) : alter(alter);
             case ListNamespacesRequest list ->
                 list.toBuilder().setName(own(list.getName())).build();
             case GetUsageRequest usage ->
@@ -85,11 +93,7 @@ public record TenantScope(String tenant, ControlState state) {
                 list.toBuilder().setNamespace(own(list.getNamespace())).build();
             case EraseUserRequest erase ->
                 erase.toBuilder().setNamespace(own(erase.getNamespace())).build();
-            case RevokeTokensRequest revoke ->
-                revoke.toBuilder()
-                        .setRevocation(revoke.getRevocation().toBuilder()
-                                .setNamespace(own(revoke.getRevocation().getNamespace())))
-                        .build();
+            case RevokeTokensRequest revoke -> revokeTokens(revoke);
             case ReadAuditRequest read ->
                 read.toBuilder()
                         .setNamespace(own(read.getNamespace()))
@@ -150,6 +154,17 @@ public record TenantScope(String tenant, ControlState state) {
         return request;
     }
 
+    /** A ban that reaches into the future could not be undone, and would pass to a later tenant of the name. */
+    private RevokeTokensRequest revokeTokens(RevokeTokensRequest request) {
+        TokenRevocation wanted = request.getRevocation();
+        if (wanted.getBeforeMs() != 0) {
+            throw denied("before_ms", "set", "none without admin=*");
+        }
+        return request.toBuilder()
+                .setRevocation(wanted.toBuilder().setNamespace(own(wanted.getNamespace())))
+                .build();
+    }
+
     /** A key that is gone passes, so that a pending revocation can be checked again. */
     private RevokeKeyRequest revokeKey(RevokeKeyRequest request) {
         if (keys().noneMatch(key -> key.getId().equals(request.getId()))
@@ -187,11 +202,14 @@ public record TenantScope(String tenant, ControlState state) {
 
     /** All tenants share the control state. */
     private Message growing(Message request) {
+        Namespace namespace = NamespaceLifecycle.require(state, tenant);
         int bytes =
                 Stream.<Message>concat(keys(), state.getGroupsList().stream().filter(this::owns))
                                 .mapToInt(Message::getSerializedSize)
                                 .sum()
-                        + NamespaceLifecycle.require(state, tenant).getSpec().getSerializedSize()
+                        + namespace.getSpec().getSerializedSize()
+                        + namespace.getAccess().getSerializedSize()
+                        + bytesInFlight
                         + request.getSerializedSize();
         Checks.check(
                 bytes <= Limits.TENANT_STATE_BYTES_MAX,

@@ -98,10 +98,12 @@ final class ConfigText {
                      emulatedHeaders: [X-App],
                      httpHeaders: [Cookie], staticHeaders: [{name: X-Key, value: hunter4}], trust: /etc/ca.pem}
                   - {event: publish, endpoint: "http://app.example/publish", channels: ["chat:*"], timeout: 2s,
-                     concurrency: 8, binaryEncoding: true, includeConnectionMeta: true}
+                     concurrency: 8, binaryEncoding: true, includeConnectionMeta: true,
+                     secret: whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA}
                   - {event: rpc, endpoint: "http://app.example/rpc", methods: "orders.*",
                      statuses: [{status: 429, code: 111, message: "slow down", temporary: true}]}
               webhooks: {allow: ["https://app.example/hooks/"], trust: /etc/ca.pem, concurrency: 16}
+              tracing: {endpoint: "http://127.0.0.1:4318/v1/traces", sampleOneIn: 100}
               dataDirectory: /var/lib/skein
               metrics: "127.0.0.1:7301"
               snapshotEntries: 1000

@@ -24,8 +24,8 @@ public final class RevocationEdit {
     /** A million ids overfill a bucket with a probability below one in a million. All buckets hold 3.1 million. */
     private static final int BUCKET_TOKEN_IDS_MAX = 48;
 
-    /** About 50,000 entries of one namespace fit. It leaves most of each bucket to the others. */
-    private static final int BUCKET_OF_NAMESPACE_MAX = 8;
+    /** In each of the buckets that a namespace uses. About 30,000 of its entries fit, and never more than 65,536. */
+    private static final int BUCKET_OF_NAMESPACE_MAX = 32;
 
     private final RevocationTable.Builder table;
     private final long stamp;
@@ -123,7 +123,7 @@ public final class RevocationEdit {
 
     private int bucketOf(TokenRevocation entry) {
         String name = entry.getTokenId() + entry.getSubject() + entry.getErasedUser();
-        return Revocations.bucketOf(table, entry.getNamespace() + (name.isEmpty() ? entry.getKeyId() : name));
+        return Revocations.bucketOf(table, entry.getNamespace(), name.isEmpty() ? entry.getKeyId() : name);
     }
 
     private static boolean isSame(TokenRevocation one, TokenRevocation other) {

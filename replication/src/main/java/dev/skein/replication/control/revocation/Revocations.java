@@ -39,6 +39,10 @@ public final class Revocations {
     public static final Revocations NONE = new Revocations(EMPTY);
 
     private static final int BUCKETS = WIDTH * WIDTH;
+
+    /** Part of the stored format. */
+    private static final int BUCKETS_OF_NAMESPACE = 2_048;
+
     private static final int LISTING_BYTES = 1 << 20;
 
     private final RevocationTable table;
@@ -140,7 +144,7 @@ public final class Revocations {
 
     private @Nullable TokenRevocation find(String namespace, String name, Function<TokenRevocation, String> field) {
         if (!name.isEmpty()) {
-            for (TokenRevocation each : read(table, bucketOf(table, namespace + name))) {
+            for (TokenRevocation each : read(table, bucketOf(table, namespace, name))) {
                 if (field.apply(each).equals(name) && each.getNamespace().equals(namespace)) {
                     return each;
                 }
@@ -151,6 +155,12 @@ public final class Revocations {
 
     static boolean isExpired(RevocationTableOrBuilder table, TokenRevocation entry, long nowMs) {
         return entry.getUntilMs() <= nowMs && (entry.getExpiresMs() != 0 || table.getHeldUntilMs() <= nowMs);
+    }
+
+    /** A namespace uses only some of the buckets, which bounds its entries without a count. */
+    static int bucketOf(RevocationTableOrBuilder table, String namespace, String name) {
+        int bucket = bucketOf(table, name);
+        return namespace.isEmpty() ? bucket : (bucketOf(table, namespace) + bucket % BUCKETS_OF_NAMESPACE) % BUCKETS;
     }
 
     /** The hash has a key, because users choose their names. */

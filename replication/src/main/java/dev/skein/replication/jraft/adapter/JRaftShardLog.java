@@ -222,6 +222,7 @@ public final class JRaftShardLog implements ShardLog {
 
     @Override
     public CompletableFuture<Void> confirmRead(long millisMax) {
+        needLeader();
         if (Mutation.LEASE_READS.isOn() && adapter.believesToLead()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -411,6 +412,11 @@ public final class JRaftShardLog implements ShardLog {
     @Override
     public Optional<NodeId> votedFor() {
         return node.votedFor();
+    }
+
+    @Override
+    public void needLeader() {
+        node.turn().used();
     }
 
     @Override

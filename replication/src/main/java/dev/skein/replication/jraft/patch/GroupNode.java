@@ -22,6 +22,7 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import dev.skein.core.NodeId;
 import dev.skein.replication.jraft.RaftPeers;
+import dev.skein.replication.jraft.timer.ElectionTurn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,7 @@ public final class GroupNode extends NodeImpl {
     private final BooleanSupplier mayVote;
     private final Unapplied unapplied = new Unapplied();
     private final CatchUp catchUp = new CatchUp(System.nanoTime());
+    private final ElectionTurn turn;
     private volatile Sight last = new Sight(new Configuration(), 0, 0, 0);
     private volatile @Nullable Vote lastVote;
 
@@ -93,6 +95,7 @@ public final class GroupNode extends NodeImpl {
     public GroupNode(
             String group, PeerId self, Supplier<LogId> earliest, Supplier<LogId> stored, BooleanSupplier mayVote) {
         super(group, self);
+        this.turn = new ElectionTurn(group, System::nanoTime);
         this.earliest = earliest;
         this.stored = stored;
         this.mayVote = mayVote;
@@ -130,6 +133,11 @@ public final class GroupNode extends NodeImpl {
         return response instanceof AppendEntriesResponse answer && !answer.getSuccess() && answer.hasLastLogIndex()
                 ? LackingEntries.refusal(answer, request.getPrevLogIndex(), look().committedIndex)
                 : response;
+    }
+
+    /** When it may stand for election. */
+    public ElectionTurn turn() {
+        return turn;
     }
 
     /** Sets the listener, before the node starts. */
@@ -216,6 +224,7 @@ public final class GroupNode extends NodeImpl {
             return false;
         }
         if (count > 0) {
+            turn.used();
             unapplied.received(before + 1, before + count, request.getData().size());
         }
         return true;

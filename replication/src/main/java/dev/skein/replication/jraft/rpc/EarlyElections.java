@@ -96,6 +96,11 @@ final class EarlyElections {
         replicas.computeIfPresent(node.getGroupId(), (group, replica) -> replica.node == node ? null : replica);
     }
 
+    /** How many replicas run on this node. */
+    int replicas() {
+        return replicas.size();
+    }
+
     /** Reports each suspected leader. Returns the time until the next peer may become suspect. */
     long check() {
         long now = setup.time().nanoTime();
@@ -159,10 +164,12 @@ final class EarlyElections {
     }
 
     private Optional<Following> suspecting(Replica replica, long now) {
+        if (!replica.mayStand.getAsBoolean()) {
+            return Optional.empty();
+        }
         return replica.node
                 .following()
-                .filter(own -> own.term() == replica.steppedDownTerm || isSuspect(own.leader(), replica, now))
-                .filter(own -> replica.mayStand.getAsBoolean());
+                .filter(own -> own.term() == replica.steppedDownTerm || isSuspect(own.leader(), replica, now));
     }
 
     private boolean isSuspect(PeerId voter, Replica replica, long now) {

@@ -9,11 +9,13 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.AnswerTimes;
+import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.patch.CrossedPreVotes;
 import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.patch.PushedCommit;
 import dev.skein.replication.jraft.sleep.FollowerSleep;
 import dev.skein.replication.jraft.sleep.LeaderSleep;
+import dev.skein.replication.jraft.timer.ElectionTimer;
 import dev.skein.replication.jraft.timer.Elections;
 import dev.skein.replication.jraft.timer.RaftTimers;
 import java.util.function.BooleanSupplier;
@@ -56,7 +58,12 @@ public final class LinkedNodeOptions extends NodeOptions {
     public boolean start(GroupNode node, LiveTiming timing, BooleanSupplier mayVote) {
         this.node = node;
         this.timing = timing;
-        BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
+        boolean isControl = node.getGroupId().equals(GroupNames.CONTROL);
+        BooleanSupplier mayStand = () -> links.disk().mayStand()
+                && mayVote.getAsBoolean()
+                && (isControl
+                        || node.turn()
+                                .hasCome(links.earlyElections().replicas(), () -> ElectionTimer.silentNanos(node)));
         ReplicaEvents events = new ReplicaEvents(node, links, followerSleep, leaderSleep, loopSteps);
         loopSteps.start(node::isLocked);
         node.listen(events);

@@ -2,6 +2,7 @@ package dev.skein.server.admin.stateless;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
@@ -10,8 +11,11 @@ import dev.skein.proto.admin.v1.EraseUserResponse;
 import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.RevokeTokensRequest;
 import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.AdminCalls;
 import dev.skein.server.peer.ControlWatch;
 import dev.skein.server.peer.RelayHeaders;
@@ -103,6 +107,9 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
     @Override
     public <Q extends MessageLite, A> CompletableFuture<A> call(
             MethodDescriptor<Q, A> method, Q request, RelayedCredential credential) {
+        if (!method.equals(AdminGrpc.getDrainMethod()) && ignoresTenants()) {
+            return tooEarly();
+        }
         AtomicReference<Metadata> headers = new AtomicReference<>(new Metadata());
         Channel node = ClientInterceptors.intercept(
                 storageNode(), MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()));
@@ -123,12 +130,27 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
     /** Relays a revocation that did not arrive as an RPC. */
     public CompletableFuture<?> revokeTokens(TokenRevocation revocation, RelayedCredential credential) {
         var request = RevokeTokensRequest.newBuilder().setRevocation(revocation).build();
-        return credential.call(storageNode(), AdminGrpc.getRevokeTokensMethod(), request, CALL_TIMEOUT);
+        return !revocation.getNamespace().isEmpty() && ignoresTenants()
+                ? tooEarly()
+                : credential.call(storageNode(), AdminGrpc.getRevokeTokensMethod(), request, CALL_TIMEOUT);
     }
 
     /** The same for a step of erasing a user. */
     public CompletableFuture<EraseUserResponse> eraseUser(EraseUserRequest request, RelayedCredential credential) {
-        return credential.call(storageNode(), ErasureGrpc.getEraseUserMethod(), request, CALL_TIMEOUT);
+        return !request.getNamespace().isEmpty() && ignoresTenants()
+                ? tooEarly()
+                : credential.call(storageNode(), ErasureGrpc.getEraseUserMethod(), request, CALL_TIMEOUT);
+    }
+
+    /** A storage node of an earlier release would ignore a request's namespace, and act on all. */
+    private boolean ignoresTenants() {
+        return FeatureGate.level(follower.control()) < FeatureLevel.SAFE_DEFAULTS;
+    }
+
+    private static <A> CompletableFuture<A> tooEarly() {
+        return CompletableFuture.failedFuture(new ReplicationException(
+                Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                "at a gateway-only node, this call needs feature level 9; finish the upgrade"));
     }
 
     /** The ports open only after a storage node has responded. */

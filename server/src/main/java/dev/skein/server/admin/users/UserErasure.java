@@ -217,6 +217,9 @@ public final class UserErasure {
 
     /** Backups copy the record, so that restoring an earlier state does not bring the user back. */
     private void recordErasure() {
+        if (caller != null) {
+            caller.takeLastingRecord();
+        }
         ControlCommand.Builder command = ControlCommand.newBuilder();
         command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(scope, user));
         parts.control.propose(command).join();

@@ -1,6 +1,7 @@
 package dev.skein.server.cluster.health;
 
 import dev.skein.core.NodeId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.gossip.v1.NodeVitals;
 import dev.skein.proto.gossip.v1.ReplicaSummary;
@@ -9,17 +10,23 @@ import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.Replication;
+import dev.skein.replication.ShardReplica;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.runtime.NodeContext;
+import java.util.IdentityHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** What this node tells others about itself. Made anew at each call from the parts' own snapshots; any thread. */
 public final class NodeFacts implements Supplier<MemberRecord> {
+
+    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeEntry self;
     private final boolean gateway;
@@ -29,6 +36,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     private final int takesPerSecond;
     private final Replication replication;
     private final Load load;
+    private final TimeSource time;
     private volatile IntSupplier sessions = () -> 0;
     private volatile Supplier<NodeVitals> vitals = NodeVitals::getDefaultInstance;
     private volatile DoubleSupplier subscriptions = () -> 0;
@@ -36,9 +44,13 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     private volatile String edgeAddress = "";
     private volatile boolean shedding;
     private volatile Shards shards = new Shards(OptionalLong.empty(), MemberRecord.getDefaultInstance());
+    private volatile Resting resting = new Resting(0, Map.of());
 
     /** The summaries of the replicas, which are reused while all of them rest. */
     private record Shards(OptionalLong revision, MemberRecord record) {}
+
+    /** Those of the replicas that rest while others do not, which are reused within one period. */
+    private record Resting(long period, Map<ShardReplica, MemberRecord> summaries) {}
 
     public NodeFacts(NodeContext context, Replication replication, Load load) {
         this.self = context.self();
@@ -51,6 +63,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
         this.takesPerSecond = context.config().node().shedding().takesPerSecond();
         this.replication = replication;
         this.load = load;
+        this.time = context.time();
     }
 
     /** Where sessions are counted, once there is such a place. */
@@ -103,14 +116,35 @@ public final class NodeFacts implements Supplier<MemberRecord> {
         OptionalLong revision = replication.restingRevision();
         Shards known = shards;
         if (revision.isEmpty() || !revision.equals(known.revision())) {
-            MemberRecord.Builder record = MemberRecord.newBuilder();
-            replication
-                    .replicas()
-                    .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
-            known = new Shards(revision, record.build());
+            known = new Shards(revision, summarise());
             shards = known;
         }
         return known.record();
+    }
+
+    private MemberRecord summarise() {
+        long period = time.nanoTime() / REUSE_NANOS;
+        Resting before = resting;
+        Map<ShardReplica, MemberRecord> kept =
+                new IdentityHashMap<>(before.summaries().size());
+        MemberRecord.Builder all = MemberRecord.newBuilder();
+        for (ShardReplica replica : replication.replicas()) {
+            boolean rests = replica.isResting();
+            MemberRecord summary =
+                    rests && before.period() == period ? before.summaries().get(replica) : null;
+            if (summary == null) {
+                MemberRecord.Builder one = MemberRecord.newBuilder();
+                add(replica.report(), replica.isWhole(), replica.catchUpReport(), one);
+                summary = one.build();
+            }
+            if (rests) {
+                kept.put(replica, summary);
+            }
+            summary.getReplicasList().forEach(all::addReplicas);
+            summary.getShardsLedList().forEach(all::addShardsLed);
+        }
+        resting = new Resting(period, kept);
+        return all.build();
     }
 
     /** Much cheaper than the whole record. */

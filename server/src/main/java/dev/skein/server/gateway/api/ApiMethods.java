@@ -127,6 +127,7 @@ final class ApiMethods {
             denied = caller.mayManage(
                     full.contains(":") ? full.substring(0, full.indexOf(':')) : ChannelName.DEFAULT_NAMESPACE);
         }
+        denied = denied == null ? caller.takeAdminCall() : denied;
         return denied == null ? call.apply(scope) : ApiAnswer.refused(denied);
     }
 

@@ -176,7 +176,8 @@ public final class ClientPortHooks implements ChannelHooks {
             return Hashing.sha256()
                     .newHasher()
                     .putString(caller.user() + '\0' + channel + '\0', UTF_8)
-                    .putBytes(message.toByteArray())
+                    // The only header is the trace context, which a retry may change.
+                    .putBytes(message.toBuilder().clearHeaders().build().toByteArray())
                     .hash()
                     .toString()
                     .substring(0, ID_LENGTH);

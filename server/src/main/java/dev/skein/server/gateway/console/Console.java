@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.gossip.v1.ShardLed;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
 import dev.skein.server.gateway.console.api.ConsoleApi;
@@ -19,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * What the console's pages show. It looks once a second, keeps what changed, and tells those who watch the same text, written once. Thread-safe.
  *
- * <p>While nobody reads it, it writes no text, and builds the cluster's status only when gossip has news.
+ * <p>While nobody reads it, it writes no text, and builds the cluster's status only when a node or a leader has changed.
  */
 public final class Console {
 
@@ -29,7 +30,7 @@ public final class Console {
     private static final int WATCHERS_MAX = 64;
 
     /** Looks for which an unread status may be kept; it also holds a few things that gossip does not show. */
-    private static final int UNREAD_LOOKS_MAX = 10;
+    private static final int UNREAD_LOOKS_MAX = 30;
 
     private static final ObjectMapper JSON =
             JsonMapper.builderWithJackson2Defaults().build();
@@ -51,11 +52,18 @@ public final class Console {
     private List<MemberVersion> versions = List.of();
     private int looksLeft;
 
-    private record MemberVersion(String node, long incarnation, long factsVersion, MemberState state) {
+    private record MemberVersion(
+            String node, long incarnation, MemberState state, boolean draining, String disk, List<ShardLed> leads) {
 
         static MemberVersion of(MemberView member) {
             MemberRecord facts = member.record();
-            return new MemberVersion(facts.getNode(), facts.getIncarnation(), facts.getFactsVersion(), member.state());
+            return new MemberVersion(
+                    facts.getNode(),
+                    facts.getIncarnation(),
+                    member.state(),
+                    facts.getDraining(),
+                    facts.getDisk(),
+                    facts.getShardsLedList());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.console;
 
+import com.google.common.base.Suppliers;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.NodeStatus;
 import dev.skein.proto.admin.v1.ReplicaStatus;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Disk, replica lag, version, certificate and rates of each node, and the rates of the whole cluster. Immutable. */
 final class NodeFigures {
@@ -19,17 +21,13 @@ final class NodeFigures {
     private record Lag(String shard, long entries) {}
 
     private final Map<String, NodeVitals> vitals = new HashMap<>();
-    private final Map<String, Lag> largestLags = new HashMap<>();
+    private final Supplier<Map<String, Lag>> largestLags;
     private final long sessions;
 
     /** @param status the cluster, with every shard */
     NodeFigures(StatusResponse status, List<MemberView> members) {
         members.forEach(member -> vitals.put(member.record().getNode(), current(member)));
-        for (NamespaceStatus namespace : status.getNamespacesList()) {
-            for (ShardStatus shard : namespace.getShardStatusList()) {
-                shard.getReplicasList().forEach(replica -> note(namespace, shard, replica));
-            }
-        }
+        largestLags = Suppliers.memoize(() -> largestLags(status));
         sessions = members.stream()
                 .filter(member -> member.state() == MemberState.ALIVE)
                 .mapToLong(member -> member.record().getSessions())
@@ -56,7 +54,7 @@ final class NodeFigures {
     /** The fields of one node. What the node does not report is 0 or empty. */
     Map<String, Object> of(NodeStatus node) {
         NodeVitals own = vitals.getOrDefault(node.getNode(), NodeVitals.getDefaultInstance());
-        Lag lag = largestLags.getOrDefault(node.getNode(), new Lag("", 0));
+        Lag lag = largestLags.get().getOrDefault(node.getNode(), new Lag("", 0));
         Map<String, Object> written = new LinkedHashMap<>();
         written.put("version", own.getVersion().isEmpty() ? node.getVersion() : own.getVersion());
         written.put("featureLevel", node.getFeatureLevel());
@@ -83,7 +81,18 @@ final class NodeFigures {
                         .build();
     }
 
-    private void note(NamespaceStatus namespace, ShardStatus shard, ReplicaStatus replica) {
+    private static Map<String, Lag> largestLags(StatusResponse status) {
+        Map<String, Lag> byNode = new HashMap<>();
+        for (NamespaceStatus namespace : status.getNamespacesList()) {
+            for (ShardStatus shard : namespace.getShardStatusList()) {
+                shard.getReplicasList().forEach(replica -> note(byNode, namespace, shard, replica));
+            }
+        }
+        return byNode;
+    }
+
+    private static void note(
+            Map<String, Lag> largestLags, NamespaceStatus namespace, ShardStatus shard, ReplicaStatus replica) {
         // A leaving replica receives no more entries, so its lag only grows.
         if (replica.getLag() > 0 && !replica.getRole().equals("leaving")) {
             Lag lag = new Lag(namespace.getName() + "/" + shard.getShard(), replica.getLag());

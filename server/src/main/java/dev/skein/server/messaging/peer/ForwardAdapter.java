@@ -174,6 +174,7 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
         if (replica.isLeader()) {
             return ForwardResult.newBuilder().setCallId(call);
         }
+        replica.needLeader();
         Map<String, String> hint = replica.leader()
                 .map(NodeId::value)
                 .map(node -> Map.of("leader", node))

@@ -47,6 +47,7 @@ public final class PublishSpans implements AutoCloseable {
 
     private static final TextMapGetter<String> TRACE_PARENT = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // it is abstract
         public Iterable<String> keys(String value) {
             return List.of(TraceParents.HEADER);
         }

@@ -19,12 +19,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The writes a second of each namespace through this node. Typing indicators and read markers share a second token bucket
- * of the same rate, so that they never delay a message. Deletions, removals and bans are not limited. Thread-safe.
+ * The writes a second of each namespace through this node. Each kind has a token bucket of its own, so that typing
+ * indicators and read markers never delay a message, and no flood delays a deletion or a ban. Thread-safe.
  */
 final class WriteQuotas {
 
-    private record Key(String namespace, int perSecond, boolean isSignal) {}
+    private static final int RESTRICTIONS_PER_SECOND_MIN = 100;
+
+    private enum Kind {
+        MESSAGE,
+        SIGNAL,
+        RESTRICTION
+    }
+
+    private record Key(String namespace, int perSecond, Kind kind) {}
 
     private final ShardMap shards;
     private final TimeSource time;
@@ -43,13 +51,17 @@ final class WriteQuotas {
     /** Refuses a publish, or else charges it unless the user's own limits refuse it. */
     WriteLimits.Decision admit(CheckedPublish publish, Supplier<WriteLimits.Decision> byUser) {
         String namespace = publish.shard().namespace();
-        int perSecond = shards.quota(namespace).getWritesPerSecond();
+        int quota = shards.quota(namespace).getWritesPerSecond();
         SectionView section = publish.section();
-        if (perSecond == 0 || isRestriction(section)) {
+        if (quota == 0) {
             return byUser.get();
         }
         long now = time.nanoTime();
-        Key key = new Key(namespace, perSecond, section.ephemeral() || WriteLimits.isMarker(section));
+        Kind kind = isRestriction(section)
+                ? Kind.RESTRICTION
+                : section.ephemeral() || WriteLimits.isMarker(section) ? Kind.SIGNAL : Kind.MESSAGE;
+        int perSecond = kind == Kind.RESTRICTION ? Math.max(quota, RESTRICTIONS_PER_SECOND_MIN) : quota;
+        Key key = new Key(namespace, perSecond, kind);
         RateBucket bucket =
                 buckets.asMap().computeIfAbsent(key, _ -> new RateBucket(perSecond, TimeUnit.SECONDS.toNanos(1), now));
         long waitNanos = bucket.waitNanos(now);

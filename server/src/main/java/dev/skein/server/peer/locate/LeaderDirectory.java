@@ -50,6 +50,7 @@ public final class LeaderDirectory {
         if (replica.isPresent() && replica.get().isLeader()) {
             return Optional.of(self);
         }
+        replica.ifPresent(ShardReplica::needLeader);
         Optional<NodeId> known = replica.flatMap(each -> byReplica(shard, each));
         if (known.isPresent() || hears(shard)) {
             return known;

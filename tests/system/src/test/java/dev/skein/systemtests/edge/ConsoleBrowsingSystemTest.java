@@ -350,8 +350,8 @@ class ConsoleBrowsingSystemTest {
                 .asString();
         look(page, "keys", width);
 
-        Page tenant =
-                signIn(Page.open(nodeJs, console, width, 900, "dark"), key).await(text("#summary", "1 namespace"));
+        Page tenant = signIn(Page.open(nodeJs, console + "/namespaces", width, 900, "dark"), key)
+                .await(text("#summary", "1 namespace"));
         assertEquals("Namespaces,Channels,Groups,Keys,Audit,Sign out", visible(tenant, "nav .button"));
         assertEquals("Change its settings", visible(tenant, "summary"));
         tenant.click("#change summary")
@@ -389,7 +389,8 @@ class ConsoleBrowsingSystemTest {
                 .join()
                 .text();
 
-        Page page = signIn(Page.open(nodeJs, console, 1280, 900, "light"), key).fill("#search", "default:support ");
+        Page page = signIn(Page.open(nodeJs, console + "/keys", 1280, 900, "light"), key)
+                .fill("#search", "default:support ");
         page.click("[data-channel='default:support']").await(serials("2,1"));
 
         assertEquals("Channels,Sign out", visible(page, "nav .button"));
@@ -525,7 +526,7 @@ class ConsoleBrowsingSystemTest {
 
         signIn(page, "root.wrong").await("document.querySelector('#refused')?.innerText.includes('UNAUTHENTICATED')");
         signIn(page, ROOT).await(text("#node", "browsed"));
-        page.click("nav [href='/console/channels']").await(text("#namespace", "default"));
+        page.click("nav [href='/console/channels']").await("document.querySelector('#namespace')?.value === 'default'");
 
         page.click("#sign-out").click("#credential").assertNoProblems();
     }

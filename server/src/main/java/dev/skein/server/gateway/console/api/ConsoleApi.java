@@ -1,7 +1,6 @@
 package dev.skein.server.gateway.console.api;
 
 import dev.skein.core.ChannelName;
-import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.Permission;
@@ -10,6 +9,7 @@ import dev.skein.proto.client.v1.Start;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.GroupRules;
 import dev.skein.replication.control.NamespaceLifecycle;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.admin.TenantScope;
 import dev.skein.server.audit.Audit;
@@ -20,15 +20,12 @@ import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.peer.AdminCalls;
 import dev.skein.server.peer.RelayedCredential;
 import dev.skein.server.peer.locate.NamespaceFacts;
-import dev.skein.wire.Errors;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -76,7 +73,7 @@ public final class ConsoleApi {
             Map.entry("group", ConsoleApi::group));
 
     private static final int REQUESTS_MAX = 64;
-    private static final int SEARCHES_MAX = 4;
+    private static final int SEARCHES_MAX = 16;
     private static final int TAILS_MAX = 64;
 
     private final Slots requests = new Slots("console requests", REQUESTS_MAX);
@@ -123,7 +120,7 @@ public final class ConsoleApi {
     /** Serves any other request than {@link #TAIL}. The result is a JSON object. */
     public CompletableFuture<String> call(String name, byte[] body, Operator operator) {
         Method method = Objects.requireNonNull(METHODS.get(name), name);
-        return requests.run(() -> method.call(this, Arguments.parse(body), operator))
+        return requests.run(operator.tenant(), () -> method.call(this, Arguments.parse(body), operator))
                 .thenApply(ObjectNode::toString);
     }
 
@@ -140,8 +137,8 @@ public final class ConsoleApi {
                 Position.newBuilder().setEpoch(arguments.epoch()).setSerial(arguments.requiredNumber("after", 0));
         operator.require(caller -> caller.may(Permission.PERMISSION_SUBSCRIBE, channel));
         String name = services.shards().locate(channel).name().full();
-        tails.acquire();
-        LiveTail tail = new LiveTail(services.fanout(), services.loops().here(0), operator, name, sink, tails::release);
+        Runnable release = tails.acquire(operator.tenant());
+        LiveTail tail = new LiveTail(services.fanout(), services.loops().here(0), operator, name, sink, release);
         tail.start(Start.newBuilder().setPosition(after).build());
     }
 
@@ -168,6 +165,7 @@ public final class ConsoleApi {
 
     private Predicate<ConsumerGroup> managedBy(Operator operator) {
         operator.require(caller -> caller.mayManage(caller.tenant()));
+        operator.require(Caller::takeAdminCall);
         return operator.tenant().isEmpty() ? _ -> true : new TenantScope(operator.tenant(), groups.state())::owns;
     }
 
@@ -191,7 +189,8 @@ public final class ConsoleApi {
         if (!operator.may(caller -> caller.mayManage(namespace))) {
             operator.require(caller -> new ChangeRights(caller).mayCover(namespace, search.namePrefix(), ""));
         }
-        return searches.run(() -> search.page(arguments.text("after"))).thenApply(ConsoleApi::json);
+        return searches.run(operator.tenant(), () -> search.page(arguments.text("after")))
+                .thenApply(ConsoleApi::json);
     }
 
     private static ObjectNode json(ChannelSearch.Page page) {
@@ -209,37 +208,5 @@ public final class ConsoleApi {
 
     private interface Method {
         CompletableFuture<ObjectNode> call(ConsoleApi api, Arguments arguments, Operator operator);
-    }
-
-    /** Limits work in progress on this node. Reached: OVERLOADED. */
-    private static final class Slots {
-
-        private final String name;
-        private final int max;
-        private final Semaphore free;
-
-        Slots(String name, int max) {
-            this.name = name;
-            this.max = max;
-            this.free = new Semaphore(max);
-        }
-
-        void acquire() {
-            if (!free.tryAcquire()) {
-                throw new ReplicationException(
-                        Errors.overloaded(Checks.text(name, max + 1, "at most " + max + " at a time on a node")));
-            }
-        }
-
-        void release() {
-            free.release();
-        }
-
-        <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
-            acquire();
-            return CompletableFuture.completedFuture(work)
-                    .thenCompose(Supplier::get)
-                    .whenComplete((result, failure) -> release());
-        }
     }
 }

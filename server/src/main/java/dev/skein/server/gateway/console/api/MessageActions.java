@@ -5,6 +5,7 @@ import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.SerialRange;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
@@ -19,6 +20,7 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.PublishPermit;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.messaging.MessagingServices;
@@ -34,8 +36,9 @@ import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Publishes, deletes, purges and changes participants for the message browser. The audit log records each attempt, also
- * one that lacks the permission on its channel, and never its payload. Thread-safe.
+ * Publishes, deletes, purges and changes participants for the message browser. The audit log records each attempt, and
+ * never its payload. One that lacks the permission on its channel is recorded only for the cluster's admins, because
+ * others could fill the log with them. Thread-safe.
  */
 final class MessageActions {
 
@@ -100,12 +103,14 @@ final class MessageActions {
     private CompletableFuture<ObjectNode> remove(
             DeleteMessagesRequest request, Operator operator, String name, String selection) {
         String channel = request.getChannel();
+        admit(operator, Permission.PERMISSION_DELETE, channel);
         Audit.Action action = operator.action(name, channel, "channel=" + channel + " " + selection);
         return audit.record(action, services.deleter().prepare(operator.caller(), request))
                 .thenApply(response -> MessageJson.object().put("messages", response.getMessages()));
     }
 
     private CompletableFuture<ObjectNode> publish(SectionView section, Operator operator, Audit.Action action) {
+        admit(operator, Permission.PERMISSION_PUBLISH, section.channel(0));
         PublishPermit permit = PublishPermit.check(operator.caller(), section);
         Error denied = permit.denial();
         Loop loop = services.loops().here(0);
@@ -128,6 +133,13 @@ final class MessageActions {
             }
         }));
         return receipt;
+    }
+
+    private static void admit(Operator operator, Permission permission, String channel) {
+        if (!operator.may(Caller::mayOperate)) {
+            operator.require(caller -> caller.may(permission, channel));
+            operator.require(Caller::takeAdminCall);
+        }
     }
 
     private static DeleteMessagesRequest.Builder deletion(Arguments arguments) {

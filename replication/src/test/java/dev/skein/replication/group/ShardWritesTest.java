@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.FeatureLevel;
@@ -12,6 +13,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.testing.ScratchPaths;
 import dev.skein.core.testing.VirtualTime;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
@@ -39,8 +41,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does with publishes that arrive during its election. */
-class CandidateTest {
+/** What a replica does with publishes before it proposes them, as during its election. */
+class ShardWritesTest {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
 
@@ -53,6 +55,10 @@ class CandidateTest {
 
     @BeforeEach
     void start() {
+        start(ShardPolicy.newBuilder().setFeatureLevel(FeatureLevel.SUPPORTED));
+    }
+
+    private void start(ShardPolicy.Builder rules) {
         ShardMachine machine = new ShardMachine(
                 SHARD,
                 new InMemoryShardStore(),
@@ -61,11 +67,7 @@ class CandidateTest {
                 new ShardMetrics(new MetricRegistry()),
                 new IndexFiles(SHARD, ScratchPaths.next()));
         ApplyBatch batch = machine.begin();
-        ShardPolicy policy = ShardPolicy.newBuilder()
-                .setVersion(1)
-                .setEpoch(1)
-                .setFeatureLevel(FeatureLevel.SUPPORTED)
-                .build();
+        ShardPolicy policy = rules.setVersion(1).setEpoch(1).build();
         batch.apply(1, 1, ShardEntry.newBuilder().setPolicy(policy).build().toByteString());
         batch.finish();
         ShardEnvironment environment = new ShardEnvironment(
@@ -132,9 +134,25 @@ class CandidateTest {
         assertEquals(Reason.REASON_NO_LEADER, refusals.get(0).getReason());
     }
 
-    private void publish() throws InvalidProtocolBufferException {
+    @Test
+    void aLeaderRefusesAReplyUntilItsShardHasTheLevelForThreads() throws Exception {
+        start(ShardPolicy.newBuilder()
+                .setFeatureLevel(FeatureLevel.SAFE_DEFAULTS - 1)
+                .setChanges(true));
+        publish();
+        shard.applier().elected(2);
+
+        publish(MessageBody.newBuilder().setThread(1).build().toByteString());
+        publish(MessageBody.getDefaultInstance().toByteString());
+
+        assertEquals(
+                List.of(Reason.REASON_STARTING),
+                refusals.stream().map(Error::getReason).toList());
+    }
+
+    private void publish(ByteString... messages) throws InvalidProtocolBufferException {
         PublishSection section = PublishSection.newBuilder()
-                .addChannels(SectionChannel.newBuilder().setChannel("chat:room"))
+                .addChannels(SectionChannel.newBuilder().setChannel("chat:room").addAllMessages(List.of(messages)))
                 .build();
         shard.publish(
                 SectionView.of(section.toByteString()),

@@ -1,0 +1,48 @@
+package dev.skein.replication.jraft.timer;
+
+import com.google.common.hash.Hashing;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Spreads the elections of unused groups over time on a node with many replicas, so that thousands of them do not delay
+ * those that somebody waits for. A group's turn follows from its name, so all its voters wait equally long. Thread-safe.
+ */
+public final class ElectionTurn {
+
+    /** Up to this many replicas elect at once without delaying each other. */
+    static final int AT_ONCE_MAX = 256;
+
+    /** What each further replica adds to the last turn. */
+    static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** A group that was used this recently does not wait. */
+    static final long USED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final LongSupplier nanoTime;
+    private final double share;
+    private volatile long usedNanos;
+
+    public ElectionTurn(String group, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.share = Hashing.murmur3_32_fixed().hashUnencodedChars(group).padToLong() / 0x1p32;
+        this.usedNanos = nanoTime.getAsLong();
+    }
+
+    /** The group has new entries, or somebody needs its leader. */
+    public void used() {
+        usedNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * Whether the replica may stand for election.
+     *
+     * @param replicas on this node
+     * @param silentNanos how long it has not heard its leader
+     */
+    public boolean hasCome(int replicas, LongSupplier silentNanos) {
+        return replicas <= AT_ONCE_MAX
+                || nanoTime.getAsLong() - usedNanos < USED_NANOS
+                || silentNanos.getAsLong() >= share * (replicas - AT_ONCE_MAX) * SPACING_NANOS;
+    }
+}
