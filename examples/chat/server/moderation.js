@@ -1,5 +1,5 @@
 // The publish hook. The gateway asks it about every message and change of a user, and stores what it returns.
-// It has no side effects, so it need not authenticate the gateway. One that has some should check `staticHeaders`.
+// It has no side effects, so it need not authenticate the gateway. One that has some needs a `secret`.
 import { mentionsIn, NAME, nameOf, REACTIONS, TEXT_LENGTH_MAX } from '../rules.js';
 
 /** Codes from 400 to 1999 belong to the application, and reach the browser with their text. */

@@ -102,6 +102,12 @@ const actions = {
   async doubleClick(number, { selector }) {
     await pages.get(number).page.dblclick(selector, { delay: 150 });
   },
+  async offline(number, { offline }) {
+    await pages.get(number).page.context().setOffline(offline);
+  },
+  async resize(number, size) {
+    await pages.get(number).page.setViewportSize({ width: size.width, height: size.height });
+  },
   // page.tap() would hold back a tap that lands on an element which appears under the finger.
   async tapAt(number, { selector, x, y }) {
     const { page } = pages.get(number);

@@ -33,6 +33,7 @@ class NamespaceBuildersTest {
                 .autoHome(true)
                 .changes(true)
                 .rooms(Preset.CHAT.rooms())
+                .quota(NamespaceQuota.none().withConnections(5))
                 .build();
 
         assertAllDiffer(NamespaceSpec.named("other"), spec);
@@ -58,6 +59,7 @@ class NamespaceBuildersTest {
                 .enableChanges()
                 .preset(Preset.LIVE)
                 .rooms(Preset.CHAT.rooms())
+                .quota(NamespaceQuota.none().withConnections(5))
                 .build();
 
         assertAllDiffer(NamespaceChange.of("other"), change);

@@ -46,6 +46,10 @@ final class ReplicaState {
         if (stopped.isPresent()) {
             return Errors.of(Reason.REASON_SHARD_FENCED, "shard " + shard + ": " + stopped.get());
         }
+        ShardLog attached = log;
+        if (attached != null) {
+            attached.needLeader();
+        }
         Optional<NodeId> known = leader;
         if (known.isPresent() && leadingTerm == 0) {
             return Errors.of(

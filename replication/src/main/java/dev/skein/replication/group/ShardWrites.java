@@ -24,7 +24,6 @@ import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.channel.Threading;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Refusals;
-import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.Restrictions;
 import dev.skein.wire.SectionView;
@@ -66,10 +65,7 @@ final class ShardWrites {
         if (refused.isPresent() && proposer.isOpen()) {
             whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
-            ShardLog attached = state.log;
-            if (attached != null && !proposer.isOpen()) {
-                attached.needLeader();
-            }
+
             if (refused.isEmpty() && !proposer.isOpen() && isCandidate()) {
                 proposer.awaitElection(state::notLeading);
             }
@@ -97,14 +93,14 @@ final class ShardWrites {
         return Optional.of(Errors.of(Reason.REASON_STORAGE_QUOTA_EXCEEDED, text, Map.of("quota", "storedBytes")));
     }
 
-    /** A deletion always passes. Other restrictions and read markers can be repeated without end, so they have a limit. */
+    /** What removes data always passes. Other restrictions can be repeated without end, so they have a limit. */
     private static boolean passesQuota(SectionView section, boolean belowTwiceTheQuota) {
         Change change = MessageFields.decode(section.message(0)).getChange();
-        boolean deletes = change.getKind() == ChangeKind.CHANGE_KIND_DELETE
-                || change.getRoom().getAction() == RoomAction.ROOM_ACTION_DELETE;
-        return isRestriction(section)
-                ? deletes || belowTwiceTheQuota
-                : section.messages() == 1 && ChangeKinds.isMarker(change) && belowTwiceTheQuota;
+        RoomAction action = change.getRoom().getAction();
+        boolean removes = change.getKind() == ChangeKind.CHANGE_KIND_DELETE
+                || action == RoomAction.ROOM_ACTION_DELETE
+                || action == RoomAction.ROOM_ACTION_FORGET;
+        return isRestriction(section) && (removes || belowTwiceTheQuota);
     }
 
     private static boolean isRestriction(SectionView section) {

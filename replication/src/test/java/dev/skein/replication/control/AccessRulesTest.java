@@ -68,7 +68,8 @@ class AccessRulesTest {
         assertInvalid(withCapability(READ.toBuilder().setChannels("chat:**")));
         assertInvalid(withCapability(READ.toBuilder().clearPermissions()));
         assertInvalid(withCapability(READ.toBuilder().addPermissionsValue(77)));
-        assertInvalid(withCapability(READ.toBuilder().addPermissions(Permission.PERMISSION_ADMIN)));
+        assertInvalid(withCapability(
+                READ.toBuilder().setChannels("chat:room.*").addPermissions(Permission.PERMISSION_ADMIN)));
         assertNull(
                 create(withCapability(READ.toBuilder().setChannels("*").addPermissions(Permission.PERMISSION_ADMIN))));
     }

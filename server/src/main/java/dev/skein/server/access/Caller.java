@@ -180,12 +180,12 @@ public final class Caller implements UserStreams.Stream {
     }
 
     /**
-     * Counts a tenant's new key or erasure, of which every node keeps a record for ever.
+     * Counts a tenant's new keys or erasures, of which every node keeps a record for ever. With 0, it only checks.
      *
      * @throws ReplicationException if the tenant has made too many
      */
-    public void takeLastingRecord() {
-        Error exceeded = tenant().isEmpty() ? null : access.tenantRates().takeRecord(tenant(), time.nanoTime());
+    public void takeLastingRecords(int count) {
+        Error exceeded = tenant().isEmpty() ? null : access.tenantRates().takeRecords(tenant(), count, time.nanoTime());
         if (exceeded != null) {
             throw new ReplicationException(exceeded);
         }

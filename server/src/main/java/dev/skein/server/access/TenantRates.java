@@ -32,22 +32,29 @@ final class TenantRates {
                 tenant, _ -> new RateBucket(Limits.TENANT_CALLS_PER_SECOND, CALL_BURST_NANOS, now));
         return bucket.take(1, now)
                 ? null
-                : exceeded("admin calls", tenant, Limits.TENANT_CALLS_PER_SECOND + " a second");
+                : exceeded(bucket.waitNanos(now), "admin calls", tenant, Limits.TENANT_CALLS_PER_SECOND + " a second");
     }
 
     @Nullable
-    Error takeRecord(String tenant, long now) {
+    Error takeRecords(String tenant, int count, long now) {
         // The bucket counts per second, so a record weighs as much as a day has seconds.
         RateBucket bucket = records.computeIfAbsent(
                 tenant, _ -> new RateBucket(Limits.TENANT_RECORDS_PER_DAY, TimeUnit.DAYS.toNanos(1), now));
-        return bucket.take(DAY_SECONDS, now)
+        return bucket.take((long) count * DAY_SECONDS, now)
                 ? null
-                : exceeded("new keys and erasures", tenant, Limits.TENANT_RECORDS_PER_DAY + " a day");
+                : exceeded(
+                        bucket.waitNanos(now),
+                        "new keys and erasures",
+                        tenant,
+                        Limits.TENANT_RECORDS_PER_DAY + " a day");
     }
 
-    private static Error exceeded(String what, String tenant, String limit) {
+    private static Error exceeded(long waitNanos, String what, String tenant, String limit) {
         return Errors.of(
-                Reason.REASON_QUOTA_EXCEEDED,
-                Checks.text(what + " of namespace " + tenant, "too many", "at most " + limit + " on a node"));
+                        Reason.REASON_QUOTA_EXCEEDED,
+                        Checks.text(what + " of namespace " + tenant, "too many", "at most " + limit + " on a node"))
+                .toBuilder()
+                .setRetryAfterMs(1 + (int) TimeUnit.NANOSECONDS.toMillis(waitNanos))
+                .build();
     }
 }

@@ -86,7 +86,7 @@ public final class TenantGuard implements ServerInterceptor {
                         int others = inFlight.add(scope.tenant(), held.get());
                         Message passed = new TenantScope(scope.tenant(), control.get(), others).request(request);
                         if (passed instanceof CreateKeyRequest) {
-                            caller.takeLastingRecord();
+                            caller.takeLastingRecords(1);
                         }
                         super.onMessage((Q) passed);
                     }

@@ -416,7 +416,7 @@ public final class JRaftShardLog implements ShardLog {
 
     @Override
     public void needLeader() {
-        node.turn().used();
+        options().needLeader(node);
     }
 
     @Override

@@ -185,6 +185,8 @@ public final class GroupNode extends NodeImpl {
     @Override
     public Message handlePreVoteRequest(RequestVoteRequest request) {
         listener.preVoteRequested();
+        // The other voter may have the shorter log, and would then wait for this one.
+        turn.used();
         if (isLeader(false)) {
             // JRaft renews a leader's own timestamp in the check for a quorum, which does not run during a sleep.
             JRaftFields.leaderSeen(this, System.nanoTime());

@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.rpc;
 
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -149,11 +150,22 @@ final class EarlyElections {
         }
     }
 
+    /** A learner cannot stand, so it tells the voters that somebody waits, by a report of no term. Any thread. */
+    void askVoters(GroupNode node) {
+        Replica replica = replicas.get(node.getGroupId());
+        Configuration members = node.look().members();
+        if (replica != null && members.getLearners().contains(node.getNodeId().getPeerId())) {
+            members.getPeers().forEach(voter -> tell(voter, replica, Suspicion.newBuilder()));
+        }
+    }
+
     /** Takes another voter's report. */
     void reported(String group, PeerId witness, Suspicion report) {
         Replica replica = replicas.get(group);
         long now = setup.time().nanoTime();
-        if (replica != null && report.getSteppedDown()) {
+        if (replica != null && report.getTerm() == 0) {
+            replica.node.turn().used();
+        } else if (replica != null && report.getSteppedDown()) {
             replica.steppedDownTerm = Math.max(replica.steppedDownTerm, report.getTerm());
             reportIfSuspect(replica, now);
         } else if (replica != null) {

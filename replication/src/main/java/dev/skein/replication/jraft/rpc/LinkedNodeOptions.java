@@ -16,6 +16,7 @@ import dev.skein.replication.jraft.patch.PushedCommit;
 import dev.skein.replication.jraft.sleep.FollowerSleep;
 import dev.skein.replication.jraft.sleep.LeaderSleep;
 import dev.skein.replication.jraft.timer.ElectionTimer;
+import dev.skein.replication.jraft.timer.ElectionTurn;
 import dev.skein.replication.jraft.timer.Elections;
 import dev.skein.replication.jraft.timer.RaftTimers;
 import java.util.function.BooleanSupplier;
@@ -75,6 +76,14 @@ public final class LinkedNodeOptions extends NodeOptions {
             links.earlyElections().add(node, timing, mayStand);
         }
         return started;
+    }
+
+    /** Ends the wait of the group's voters for their {@link ElectionTurn}. */
+    public void needLeader(GroupNode own) {
+        own.turn().used();
+        if (own.turn().isTimeToAsk(() -> ElectionTimer.silentNanos(own))) {
+            links.earlyElections().askVoters(own);
+        }
     }
 
     /** Whether the node that has these options exchanges no heartbeats of its own. */

@@ -19,19 +19,33 @@ public final class ElectionTurn {
     /** A group that was used this recently does not wait. */
     static final long USED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final LongSupplier nanoTime;
     private final double share;
     private volatile long usedNanos;
+    private volatile long askedNanos;
 
     public ElectionTurn(String group, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.share = Hashing.murmur3_32_fixed().hashUnencodedChars(group).padToLong() / 0x1p32;
         this.usedNanos = nanoTime.getAsLong();
+        this.askedNanos = usedNanos;
     }
 
     /** The group has new entries, or somebody needs its leader. */
     public void used() {
         usedNanos = nanoTime.getAsLong();
+    }
+
+    /** Whether a learner should ask the voters not to wait: at most twice a second, and only if its leader is silent. */
+    public boolean isTimeToAsk(LongSupplier silentNanos) {
+        long now = nanoTime.getAsLong();
+        boolean due = now - askedNanos >= ASK_NANOS && silentNanos.getAsLong() >= ASK_NANOS;
+        if (due) {
+            askedNanos = now;
+        }
+        return due;
     }
 
     /**

@@ -35,8 +35,8 @@ class ElectionTurnTest {
         assertEquals(REPLICAS, standing(ElectionTurn.AT_ONCE_MAX, 0));
     }
 
-    private long standing(int replicas, int silentSeconds) {
-        return turns.stream()
+    private int standing(int replicas, int silentSeconds) {
+        return (int) turns.stream()
                 .filter(turn -> turn.hasCome(replicas, () -> TimeUnit.SECONDS.toNanos(silentSeconds)))
                 .count();
     }

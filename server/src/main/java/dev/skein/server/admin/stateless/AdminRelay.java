@@ -56,6 +56,9 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
     /** How long a response waits until this gateway has the control state that the call produced. */
     private static final long CATCH_UP_MILLIS_MAX = 2_000;
 
+    private static final String TOO_EARLY =
+            "at a gateway-only node, this call needs feature level 9; finish the upgrade";
+
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final MethodDescriptor.Marshaller<ByteString> BYTES = new MethodDescriptor.Marshaller<>() {
@@ -148,9 +151,7 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
     }
 
     private static <A> CompletableFuture<A> tooEarly() {
-        return CompletableFuture.failedFuture(new ReplicationException(
-                Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                "at a gateway-only node, this call needs feature level 9; finish the upgrade"));
+        return CompletableFuture.failedFuture(new ReplicationException(Reason.REASON_FEATURE_LEVEL_TOO_LOW, TOO_EARLY));
     }
 
     /** The ports open only after a storage node has responded. */
@@ -176,6 +177,20 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
             headers.put(RelayHeaders.ADDRESS, client.getHostString());
         }
         return headers;
+    }
+
+    private static boolean namesTenant(String method, ByteString request) {
+        var erase = ErasureGrpc.getEraseUserMethod();
+        var revoke = AdminGrpc.getRevokeTokensMethod();
+        return (method.equals(erase.getFullMethodName())
+                        && !erase.parseRequest(request.newInput())
+                                .getNamespace()
+                                .isEmpty())
+                || (method.equals(revoke.getFullMethodName())
+                        && !revoke.parseRequest(request.newInput())
+                                .getRevocation()
+                                .getNamespace()
+                                .isEmpty());
     }
 
     /** A drain without a node means the node that the client called, which the storage node cannot know. */
@@ -205,6 +220,10 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
 
         @Override
         public void onMessage(ByteString request) {
+            if (ignoresTenants() && namesTenant(call.getMethodDescriptor().getFullMethodName(), request)) {
+                upstream.cancel(TOO_EARLY, null);
+                return;
+            }
             ByteString message = withOwnName(call.getMethodDescriptor().getFullMethodName(), request);
             upstream.sendMessage(RelayFrame.newBuilder().setMessage(message).build());
             requestsPaused.set(true);

@@ -167,6 +167,9 @@ public final class UserErasure {
 
     private EraseUserResponse.Builder run() {
         if (begins) {
+            if (caller != null) {
+                caller.takeLastingRecords(0);
+            }
             audited("revoke tokens, end sessions", () -> Blocking.run(this::lockOut));
             return progress(SETTLE_MILLIS);
         }
@@ -218,7 +221,7 @@ public final class UserErasure {
     /** Backups copy the record, so that restoring an earlier state does not bring the user back. */
     private void recordErasure() {
         if (caller != null) {
-            caller.takeLastingRecord();
+            caller.takeLastingRecords(1);
         }
         ControlCommand.Builder command = ControlCommand.newBuilder();
         command.getImportRevocationsBuilder().addRevocationsBuilder().setErasedUser(Authors.hash(scope, user));

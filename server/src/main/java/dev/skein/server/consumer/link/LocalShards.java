@@ -51,6 +51,7 @@ public final class LocalShards {
 
     /** The refusal for a shard that this node does not lead, with the leader if it is known. */
     Error notLeader(ShardId shard) {
+        replication.replica(shard).ifPresent(ShardReplica::needLeader);
         Map<String, String> hint = replication
                 .replica(shard)
                 .flatMap(ShardReplica::leader)

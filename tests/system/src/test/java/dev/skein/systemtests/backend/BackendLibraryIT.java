@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,10 +51,14 @@ class BackendLibraryIT {
     private static final String SECRET = "whsec_" + "A".repeat(32);
     private static final RequestVerifier VERIFIER = RequestVerifier.of(SECRET);
 
-    private record Received(String path, Headers headers, byte[] body) {
+    private record Received(String path, Headers headers, ByteString bytes) {
+        byte[] body() {
+            return bytes.toByteArray();
+        }
+
         /** OTLP is Protobuf, in which strings stand as they are. */
         boolean has(String text) {
-            return new String(body, StandardCharsets.ISO_8859_1).contains(text);
+            return bytes.toString(StandardCharsets.ISO_8859_1).contains(text);
         }
     }
 
@@ -88,7 +94,7 @@ class BackendLibraryIT {
             Received request = new Received(
                     exchange.getRequestURI().getPath(),
                     exchange.getRequestHeaders(),
-                    exchange.getRequestBody().readAllBytes());
+                    ByteString.readFrom(exchange.getRequestBody()));
             received.add(request);
             byte[] response = (request.path().equals("/hook")
                             ? decide(VERIFIER.hook(request.headers()::getFirst, request.body()))
@@ -190,8 +196,10 @@ class BackendLibraryIT {
         try (var _ = root.consume(
                 "workers",
                 ConsumeOptions.concurrency(1),
-                delivery -> consumed.complete(
-                        delivery.message().headers().getFirst().value().utf8()))) {
+                delivery -> consumed.complete(delivery.message().headers().stream()
+                        .filter(header -> header.key().equals("traceparent"))
+                        .map(header -> header.value().utf8())
+                        .collect(Collectors.joining(","))))) {
             assertEquals(parent, consumed.join());
         }
     }

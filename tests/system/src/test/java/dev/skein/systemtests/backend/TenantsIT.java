@@ -11,12 +11,16 @@ import dev.skein.backup.Backups;
 import dev.skein.backup.model.BackupOptions;
 import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.BlockingClient;
+import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Credential;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
 import dev.skein.client.RoomChange;
+import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
+import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupStart;
 import dev.skein.systemtests.faults.browsers.ClientJs;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,6 +122,12 @@ class TenantsIT {
         BlockingClient erased = annIn("initech");
         BlockingClient namesake = annIn("hooli");
         erased.publish("initech:lobby", OutgoingMessage.of("forget me"));
+        cluster.ok(ROOT, "admin/alter_namespace", "{'name':'initech','quota':{'stored_bytes':1}}");
+        eventually(() -> assertEquals(
+                106,
+                cluster.call(initech, "publish", "{'channel':'initech:other','data':1}")
+                        .at("/error/code")
+                        .asInt()));
         namesake.publish("hooli:lobby", OutgoingMessage.of("keep me"));
 
         cluster.client(Credential.apiKey(initech))
@@ -133,6 +143,36 @@ class TenantsIT {
                         .reason());
         namesake.publish("hooli:lobby", OutgoingMessage.of("still here"));
         assertEquals(List.of("keep me", "still here"), texts(namesake, "hooli:lobby"));
+    }
+
+    @Test
+    void aRestoreLeavesOutAnErasedUsersDeadLettersInAnotherNamespace() throws Exception {
+        String key = onboard("wayne", "");
+        SkeinClient root = cluster.client(Credential.apiKey(ROOT));
+        cluster.ok(ROOT, "admin/create_namespace", "{'spec':{'name':'ops','shards':1}}");
+        BlockingClient ann = annIn("wayne");
+        root.groups()
+                .create(GroupSpec.of("failing", "wayne:*").withDeadLetters("ops:failed", 1), GroupStart.latest())
+                .join();
+        ann.publish("wayne:lobby", OutgoingMessage.of("of ann"));
+        root.blocking().publish("wayne:lobby", OutgoingMessage.of("of the backend"));
+        try (var _ = root.consume("failing", ConsumeOptions.concurrency(1), _ -> {
+            throw new IllegalStateException("fails");
+        })) {
+            eventually(() -> assertEquals(List.of("of ann", "of the backend"), texts(root.blocking(), "ops:failed")));
+        }
+        Path backup = directory.resolve("letters");
+        Backups.of(root)
+                .create(backup, BackupOptions.defaults().withNamespace("ops").withNamespace("wayne"));
+
+        cluster.client(Credential.apiKey(key))
+                .erasure()
+                .eraseUser("ann", "", Duration.ofMinutes(2), _ -> {})
+                .join();
+        Backups.of(root)
+                .restore(backup, RestoreOptions.defaults().withNamespace("ops").withNewName("ops2"));
+
+        assertEquals(List.of("of the backend"), texts(root.blocking(), "ops2:failed"));
     }
 
     @Test

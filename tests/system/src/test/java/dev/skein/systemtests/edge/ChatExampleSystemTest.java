@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.skein.client.BlockingClient;
 import dev.skein.client.Change;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
@@ -361,6 +362,100 @@ class ChatExampleSystemTest {
         Page desk = signIn("rex", "ap", "release?thread=" + parent, 1_200).await("shows('Thanks')");
         desk.await(text("#title", "# release")).picture(Page.pictures().resolve("chat-desktop.png"), false);
         List.of(pia, rex, desk).forEach(Page::assertNoProblems);
+    }
+
+    @Test
+    void refusalsAreSentencesAndNoTextIsLost() throws IOException {
+        String room = "chat:kitchen";
+        Page sue = signIn("sue", "ap", "general", 1_100);
+        var rooms = chat.operator.blocking().rooms();
+        sue.click("#create").type("kitchen\n").await(text("#title", "# kitchen"));
+        sue.fill("#invitee", "stranger\n")
+                .await(text("#error", "Nobody has signed in as stranger yet. Whoever does will be in this room."));
+        sue.click("[aria-label='Ban stranger']").click("#yes").await("!!document.querySelector('.unban')");
+        sue.fill("#invitee", "stranger\n")
+                .await(text("#error", "That user is banned here, or does not want to be added."));
+
+        Page tom = signIn("tom", "eu", "general", 1_100)
+                .click("#join")
+                .type("kitchen\n")
+                .await(text("#title", "# kitchen"));
+        tom.fill("#text", "Gone soon\n")
+                .await("shows('Gone soon')")
+                .press("ArrowUp")
+                .tabTo(".edit")
+                .press("Enter");
+        sue.await("shows('Gone soon')").click(NEWEST).click(NEWEST + " .delete").fill("#text", "Soup\n");
+        tom.await("!shows('Gone soon') && shows('Soup')")
+                .type("!\n")
+                .await(text("#error", "That message has been deleted."));
+        tom.click("#unsent button:last-child");
+
+        tom.offline(true).fill("#text", "one\ntwo\nthree\n");
+        rooms.change(room, RoomChange.mute("tom", Duration.ofMinutes(5)));
+        tom.offline(false)
+                .await(
+                        "[...document.querySelectorAll('#unsent span')].map((each) => each.textContent).join() === 'one,two,three'");
+        tom.await("document.querySelector('#text').disabled");
+        tom.click(NEWEST).click(NEWEST + " .react").await(text("#error", "You cannot write here at the moment."));
+        rooms.change(room, RoomChange.mute("tom", Duration.ZERO));
+        tom.await("document.querySelector('#error').hidden && !document.querySelector('#text').disabled");
+        sue.click("[aria-label='Promote tom']");
+        tom.await(text("#error", "Your role here is now moderator."));
+        tom.fill("#text", "A draft").reload().await(draft("A draft"));
+
+        rooms.change("chat:general", RoomChange.remove("tom"));
+        tom.click("#logout").awaitFocus("#name").type("tom\n").await("!!document.querySelector('[href$=random]')");
+        tom.await("!document.querySelector('[href$=general]')");
+        List.of(sue, tom).forEach(Page::assertNoProblems);
+    }
+
+    @Test
+    void aPhoneShowsWhatArrivesAndKeepsItsRoomsInReach() throws IOException {
+        String room = "chat:porch";
+        BlockingClient operator = chat.operator.blocking();
+        operator.rooms().forUser("uma").change(room, RoomChange.create());
+        IntStream.range(0, 30).forEach(i -> operator.publish(room, saying("uma", "Line " + i)));
+        IntStream.range(0, 10)
+                .forEach(i -> operator.rooms().forUser("uma").change("chat:extra" + i, RoomChange.create()));
+        Page uma = signIn("uma", "ap", "porch", 390)
+                .await(onScreen(NEWEST))
+                .await(onScreen("#create"))
+                .await(onScreen("[href$=porch]"));
+
+        uma.click("#messages li:nth-last-child(2) .text")
+                .click("#messages li:nth-last-child(2) .react")
+                .await("shows('👍 1')");
+        operator.publish(room, saying("ci", "After a reaction"));
+        uma.await("shows('After a reaction') && (" + onScreen(NEWEST) + " || "
+                + text("#latest:not([hidden])", "1 new message") + ")");
+        uma.resize(700, 390).resize(390, 700);
+        operator.publish(room, saying("ci", "After rotating"));
+        uma.await("shows('After rotating') && (" + onScreen(NEWEST) + " || !document.querySelector('#latest').hidden)");
+
+        uma.wheel("#scroller", -300).await("!(" + onScreen(NEWEST) + ")");
+        IntStream.range(0, 3).forEach(i -> operator.publish(room, saying("ci", "Below " + i)));
+        uma.await(text("#latest:not([hidden])", "3 new messages")).click("#latest");
+        eventually(() -> assertEquals(
+                0, chat.operator.unread("uma", List.of(room)).join().getFirst().count()));
+
+        uma.click("#details");
+        // An answer that a restarted backend never ends. The page ends it after 15 s, long after any marker.
+        operator.publish(
+                room,
+                OutgoingMessage.of("{\"text\": \"1 2\", \"streaming\": true}").withUser("bot"));
+        uma.await("!!document.querySelector('.streaming')").await("!document.querySelector('.streaming')");
+        assertEquals(
+                1, chat.operator.unread("uma", List.of(room)).join().getFirst().count());
+        uma.click("#leave")
+                .await(text("#notice", "You have left # porch."))
+                .await(onScreen("#notice"))
+                .assertNoProblems();
+    }
+
+    private static String onScreen(String selector) {
+        return "((box) => box?.width > 0 && box.left >= 0 && box.right <= innerWidth + 1 && box.bottom <= innerHeight)(document.querySelector('"
+                + selector + "')?.getBoundingClientRect())";
     }
 
     private static OutgoingMessage saying(String user, String text) {

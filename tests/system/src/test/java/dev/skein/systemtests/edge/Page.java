@@ -135,6 +135,16 @@ final class Page {
                 }).map((badge) => badge.className)""").toString());
     }
 
+    Page offline(boolean offline) {
+        ask("offline", Map.of("offline", offline));
+        return this;
+    }
+
+    Page resize(int width, int height) {
+        ask("resize", Map.of("width", width, "height", height));
+        return this;
+    }
+
     /** Closes every page of the browser. */
     static void closeAll(NodeJs nodeJs) {
         new Page(nodeJs).ask("closeAll", Map.of());

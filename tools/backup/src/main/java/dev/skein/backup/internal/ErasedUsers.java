@@ -62,6 +62,13 @@ final class ErasedUsers {
         return new ErasedUsers(this, Stream.of("", source, target).distinct().toList());
     }
 
+    /** With those who were erased in further namespaces. */
+    ErasedUsers alsoIn(List<String> others) {
+        return new ErasedUsers(
+                this,
+                Stream.concat(namespaces.stream(), others.stream()).distinct().toList());
+    }
+
     /** False if the increment cannot tell whether anybody was erased. */
     boolean isRecorded() {
         return recorded;

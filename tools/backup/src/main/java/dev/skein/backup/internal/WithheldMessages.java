@@ -3,14 +3,21 @@ package dev.skein.backup.internal;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelName;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.LetterLineage;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.LetterIds;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -70,8 +77,9 @@ final class WithheldMessages {
         String channel = run.getChannel();
         long serial = run.getFirstSerial() + ordinal;
         MessageBody body = MessageBody.parseFrom(run.getBodies(ordinal));
+        ErasedUsers applying = LetterIds.isLetter(run.getProducer()) ? erased.alsoIn(sourcesOfLetter(body)) : erased;
         boolean ofErasedUser =
-                Authors.erasedWith(body).stream().anyMatch(user -> erased.isErased(user, run.getTimeMs(), covered));
+                Authors.erasedWith(body).stream().anyMatch(user -> applying.isErased(user, run.getTimeMs(), covered));
         if (ofErasedUser
                 || late.removes(channel, serial, body.getChange())
                 || hasLostTarget(channel, body.getChange())) {
@@ -121,6 +129,21 @@ final class WithheldMessages {
             }
             target.accept(state.build());
         });
+    }
+
+    /** The namespaces of a dead letter's originals. An erasure in one of them has removed the letter too. */
+    private static List<String> sourcesOfLetter(MessageBody letter) throws InvalidProtocolBufferException {
+        List<String> namespaces = new ArrayList<>();
+        for (Header header : letter.getHeadersList()) {
+            if (header.getKey().equals("skein-dead-letter-origin")) {
+                LetterLineage.parseFrom(
+                                Base64.getDecoder().decode(header.getValue().toByteArray()))
+                        .getOriginsList()
+                        .forEach(origin -> namespaces.add(
+                                ChannelName.parse(origin.getChannel()).namespace()));
+            }
+        }
+        return namespaces;
     }
 
     private boolean hasLostTarget(String channel, Change change) {
