@@ -285,7 +285,7 @@ class AccessIT {
         refused(
                 Reason.REASON_INVALID_ARGUMENT,
                 () -> admin(0).createKey(CreateKeyRequest.newBuilder()
-                        .setKey(key("default:*", Permission.PERMISSION_ADMIN))
+                        .setKey(key("default:a*", Permission.PERMISSION_ADMIN))
                         .build()));
     }
 

@@ -346,7 +346,7 @@ public final class HostedShard implements ShardReplica {
     // A lease begins when everything that was committed before is applied: until then there are holders that aren't
     // known here.
     private Optional<Error> noLeases() {
-        return state.leadingTerm == 0 || !proposer.isOpen() ? Optional.of(state.notLeading()) : Optional.empty();
+        return state.leadingTerm == 0 || !proposer.isOpen() ? Optional.of(state.turnAway()) : Optional.empty();
     }
 
     @Override

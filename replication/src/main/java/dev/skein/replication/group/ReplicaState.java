@@ -41,14 +41,19 @@ final class ReplicaState {
         return attached;
     }
 
+    /** The refusal for a caller who will wait for a leader. */
+    Error turnAway() {
+        ShardLog attached = log;
+        if (attached != null) {
+            attached.needLeader();
+        }
+        return notLeading();
+    }
+
     Error notLeading() {
         Optional<String> stopped = fenced;
         if (stopped.isPresent()) {
             return Errors.of(Reason.REASON_SHARD_FENCED, "shard " + shard + ": " + stopped.get());
-        }
-        ShardLog attached = log;
-        if (attached != null) {
-            attached.needLeader();
         }
         Optional<NodeId> known = leader;
         if (known.isPresent() && leadingTerm == 0) {

@@ -8,6 +8,7 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.RoomAction;
+import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ImportBatch;
@@ -35,6 +36,14 @@ import java.util.function.Function;
 
 /** Admits publishes and commands, and hands them to the proposer. Thread-safe. */
 final class ShardWrites {
+    /** What an erasure sends for a description from below feature level 9. Once that is empty, it is not stored again. */
+    private static final RoomChange CLEAR_DESCRIPTION = RoomChange.newBuilder()
+            .setAction(RoomAction.ROOM_ACTION_UPDATE)
+            .setDescription("")
+            .build();
+
+    private static final int CLEARING_BYTES_MAX = 2 << 10;
+
     private final ShardId shard;
     private final ReplicaState state;
     private final ShardMachine machine;
@@ -54,7 +63,7 @@ final class ShardWrites {
             LeaderDefects.ACTIVE
                     .get()
                     .propose(machine, section, whenDone)
-                    .ifPresent(told -> proposer.publish(section, told, state::notLeading));
+                    .ifPresent(told -> proposer.publish(section, told, state::turnAway));
             return;
         }
         Optional<Error> refused = state.refusal
@@ -67,9 +76,9 @@ final class ShardWrites {
         } else {
 
             if (refused.isEmpty() && !proposer.isOpen() && isCandidate()) {
-                proposer.awaitElection(state::notLeading);
+                proposer.awaitElection(state::turnAway);
             }
-            proposer.publish(section, whenDone, state::notLeading);
+            proposer.publish(section, whenDone, state::turnAway);
         }
     }
 
@@ -100,7 +109,10 @@ final class ShardWrites {
         boolean removes = change.getKind() == ChangeKind.CHANGE_KIND_DELETE
                 || action == RoomAction.ROOM_ACTION_DELETE
                 || action == RoomAction.ROOM_ACTION_FORGET;
-        return isRestriction(section) && (removes || belowTwiceTheQuota);
+        boolean clearsDescription = section.size() <= CLEARING_BYTES_MAX
+                && section.messages() == 1
+                && change.getRoom().equals(CLEAR_DESCRIPTION);
+        return clearsDescription || (isRestriction(section) && (removes || belowTwiceTheQuota));
     }
 
     private static boolean isRestriction(SectionView section) {
@@ -156,7 +168,7 @@ final class ShardWrites {
             ShardEntry.Builder entry, Optional<Error> refused, Function<CommandOutcome, T> result) {
         if (refused.isPresent()) {
             return CompletableFuture.failedFuture(
-                    new ReplicationException(proposer.isOpen() ? refused.get() : state.notLeading()));
+                    new ReplicationException(proposer.isOpen() ? refused.get() : state.turnAway()));
         }
         CompletableFuture<T> done = new CompletableFuture<>();
         Consumer<CommandOutcome> whenDone = outcome -> {
@@ -166,7 +178,7 @@ final class ShardWrites {
                 done.complete(result.apply(outcome));
             }
         };
-        proposer.command(entry.build().toByteString(), entry.hasRestore(), whenDone, state::notLeading);
+        proposer.command(entry.build().toByteString(), entry.hasRestore(), whenDone, state::turnAway);
         return done;
     }
 

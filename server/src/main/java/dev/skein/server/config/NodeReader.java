@@ -6,6 +6,7 @@ import dev.skein.core.tls.Loopback;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
 import dev.skein.server.config.NodeConfig.Role;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ final class NodeReader {
                 shedding(section.section(Options.SHEDDING)),
                 section.integer(Options.FEATURE_LEVEL_MAX),
                 section.integer(Options.REPLICAS_MAX),
-                Telemetry.read(section));
+                telemetry(section));
         if (!section.has(Options.ACCESS)) {
             exposure(node).ifPresent(why -> section.refuse(Options.ACCESS, "missing", ACCESS_EXPECTED + why));
         }
@@ -162,5 +163,14 @@ final class NodeReader {
         }
         return new WebhookConfig(
                 List.copyOf(allow), section.find(Options.WEBHOOK_TRUST), section.integer(Options.WEBHOOK_CONCURRENCY));
+    }
+
+    private static Telemetry telemetry(Section node) {
+        return new Telemetry(
+                node.get(Options.LOG_FORMAT),
+                node.optionalSection(Options.TRACING)
+                        .map(tracing -> new Telemetry.Tracing(
+                                URI.create(tracing.get(Options.TRACING_ENDPOINT).strip()),
+                                tracing.get(Options.TRACING_SAMPLE))));
     }
 }

@@ -14,13 +14,4 @@ public record Telemetry(LogFormat logFormat, Optional<Tracing> tracing) {
 
     /** @param sampleOneIn of the publishes without a trace context; 0: none */
     public record Tracing(URI endpoint, long sampleOneIn) {}
-
-    static Telemetry read(Section node) {
-        return new Telemetry(
-                node.get(Options.LOG_FORMAT),
-                node.optionalSection(Options.TRACING)
-                        .map(tracing -> new Tracing(
-                                URI.create(tracing.get(Options.TRACING_ENDPOINT).strip()),
-                                tracing.get(Options.TRACING_SAMPLE))));
-    }
 }

@@ -41,9 +41,20 @@ class ConfigPrinterTest {
         SkeinConfig config = SkeinConfig.parse(ConfigText.RICHEST, "rich.yaml");
         String printed = ConfigPrinter.print(config);
 
-        assertTrue(!printed.contains("hunter") && !config.toString().contains("hunter"), printed);
+        assertTrue(
+                !printed.contains("whsec_A")
+                        && !printed.contains("hunter")
+                        && !config.toString().contains("hunter"),
+                printed);
         Map<String, String> secrets = Map.of(
-                "SKEIN_ISSUERS_0_SECRET", "hunter2", "SKEIN_API_1_KEY", "hunter3", "SKEIN_HOOKS_0_X_KEY", "hunter4");
+                "SKEIN_ISSUERS_0_SECRET",
+                "hunter2",
+                "SKEIN_API_1_KEY",
+                "hunter3",
+                "SKEIN_HOOKS_0_X_KEY",
+                "hunter4",
+                "SKEIN_HOOKS_1_SECRET",
+                "whsec_" + "A".repeat(32));
         assertEquals(config, SkeinConfig.parse(printed, "printed.yaml", secrets));
     }
 

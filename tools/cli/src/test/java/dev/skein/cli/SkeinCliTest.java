@@ -31,7 +31,7 @@ class SkeinCliTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"namespaces, 'create, delete, list, update'", "token, 'create, inspect'"})
+    @CsvSource({"namespaces, 'create, delete, list, update, usage'", "token, 'create, inspect'"})
     void aGroupWithoutACommandNamesItsCommands(String group, String commands) {
         assertEquals(2, run(group));
         assertTrue(err.toString().contains("(expected: one of " + commands + ")"), err::toString);

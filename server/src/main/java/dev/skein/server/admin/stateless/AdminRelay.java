@@ -21,6 +21,7 @@ import dev.skein.server.peer.ControlWatch;
 import dev.skein.server.peer.RelayHeaders;
 import dev.skein.server.peer.RelayedCredential;
 import dev.skein.server.runtime.rpc.RpcPolicies;
+import dev.skein.wire.Errors;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -33,6 +34,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.InputStream;
@@ -212,6 +214,7 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
         private final Responses responses = new Responses();
         private final AtomicBoolean requestsPaused = new AtomicBoolean();
         private final AtomicBoolean responsesPaused = new AtomicBoolean();
+        private volatile boolean tooEarly;
 
         Relayed(ServerCall<ByteString, ByteString> call, ClientCall<RelayFrame, RelayFrame> upstream) {
             this.call = call;
@@ -221,6 +224,7 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
         @Override
         public void onMessage(ByteString request) {
             if (ignoresTenants() && namesTenant(call.getMethodDescriptor().getFullMethodName(), request)) {
+                tooEarly = true;
                 upstream.cancel(TOO_EARLY, null);
                 return;
             }
@@ -276,7 +280,14 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                afterCatchUp(trailers, () -> call.close(status, trailers));
+                if (tooEarly) {
+                    StatusRuntimeException refusal =
+                            Errors.toStatus(Errors.of(Reason.REASON_FEATURE_LEVEL_TOO_LOW, TOO_EARLY));
+                    call.close(
+                            refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
+                } else {
+                    afterCatchUp(trailers, () -> call.close(status, trailers));
+                }
             }
 
             /** A client that has created a namespace or revoked a key through this gateway sees the effect here. */

@@ -59,7 +59,7 @@ public final class RpcPolicies {
             row(AdminGrpc.getDeleteNamespaceMethod(),
                     admin(PERMISSION_DELETE_NAMESPACE).audited("namespace.delete").onPeerPort()),
             row(AdminGrpc.getListNamespacesMethod(), admin(PERMISSION_ADMIN).onPeerPort().alsoForTenants()),
-            row(AdminGrpc.getGetUsageMethod(), admin(PERMISSION_ADMIN).alsoForTenants()),
+            row(AdminGrpc.getGetUsageMethod(), admin(PERMISSION_ADMIN).onPeerPort().alsoForTenants()),
             row(AdminGrpc.getStatusMethod(),
                     admin(PERMISSION_ADMIN, PERMISSION_RECOVER).onPeerPort().alsoBeforeServing()),
             row(AdminGrpc.getCheckStopMethod(), admin(PERMISSION_ADMIN).onPeerPort().alsoBeforeServing()),

@@ -146,7 +146,7 @@ class TokenVerifierTest {
                 bad("a permission in another case", caps("default:*", "\"Publish\"")),
                 bad("an unspecified permission", caps("default:*", "\"unspecified\"")),
                 bad("no permission", caps("default:*", "")),
-                bad("admin of a namespace", caps("default:*", "\"admin\"")),
+                bad("admin of a part of a namespace", caps("default:a*", "\"admin\"")),
                 bad("double star", caps("default:**", "\"publish\"")),
                 bad("any namespace", caps("*:*", "\"publish\"")),
                 bad("no namespace", caps("room", "\"publish\"")),

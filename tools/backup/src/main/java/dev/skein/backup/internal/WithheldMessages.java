@@ -14,7 +14,6 @@ import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.LetterIds;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -132,18 +131,23 @@ final class WithheldMessages {
     }
 
     /** The namespaces of a dead letter's originals. An erasure in one of them has removed the letter too. */
-    private static List<String> sourcesOfLetter(MessageBody letter) throws InvalidProtocolBufferException {
-        List<String> namespaces = new ArrayList<>();
-        for (Header header : letter.getHeadersList()) {
-            if (header.getKey().equals("skein-dead-letter-origin")) {
-                LetterLineage.parseFrom(
-                                Base64.getDecoder().decode(header.getValue().toByteArray()))
-                        .getOriginsList()
-                        .forEach(origin -> namespaces.add(
-                                ChannelName.parse(origin.getChannel()).namespace()));
+    private static List<String> sourcesOfLetter(MessageBody letter) {
+        try {
+            for (Header header : letter.getHeadersList()) {
+                if (header.getKey().equals("skein-dead-letter-origin")) {
+                    return LetterLineage.parseFrom(
+                                    Base64.getDecoder().decode(header.getValue().toByteArray()))
+                            .getOriginsList()
+                            .stream()
+                            .map(origin ->
+                                    ChannelName.parse(origin.getChannel()).namespace())
+                            .toList();
+                }
             }
+        } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
+            // A service can publish with a letter's producer id, and with any header.
         }
-        return namespaces;
+        return List.of();
     }
 
     private boolean hasLostTarget(String channel, Change change) {
