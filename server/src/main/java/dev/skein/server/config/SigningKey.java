@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** A symmetric key of the Standard Webhooks specification. No error message contains it. Immutable. */
 public final class SigningKey {
@@ -53,6 +54,22 @@ public final class SigningKey {
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("every Java platform has " + ALGORITHM, missing);
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SigningKey signing && key.equals(signing.key);
+    }
+
+    @Override
+    public int hashCode() {
+        return key.hashCode();
+    }
+
+    /** The default would show a hash of the key. */
+    @Override
+    public String toString() {
+        return "SigningKey";
     }
 
     /** No bytes if the text is not a secret. */
