@@ -56,6 +56,9 @@
     <uncompressed jar="lib/proto-google-common-protos-*.jar"/>
     <uncompressed jar="lib/grpc-services-*.jar"/>
     <uncompressed jar="lib/guava-*.jar"/>
+    <uncompressed jar="lib/bcprov-*.jar"/>
+    <uncompressed jar="lib/bcpkix-*.jar"/>
+    <uncompressed jar="lib/jackson-databind-*.jar"/>
     <uncompressed jar="lib/skein-replication-*.jar"/>
     <uncompressed jar="lib/skein-server-*.jar"/>
     <uncompressed jar="lib/tools/skein-client-*.jar"/>
