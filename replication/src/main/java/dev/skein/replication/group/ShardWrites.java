@@ -5,10 +5,6 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
-import dev.skein.proto.client.v1.Change;
-import dev.skein.proto.client.v1.ChangeKind;
-import dev.skein.proto.client.v1.RoomAction;
-import dev.skein.proto.client.v1.RoomChange;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ImportBatch;
@@ -23,7 +19,6 @@ import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.channel.Threading;
-import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.Errors;
 import dev.skein.wire.Restrictions;
@@ -31,19 +26,12 @@ import dev.skein.wire.SectionView;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Admits publishes and commands, and hands them to the proposer. Thread-safe. */
 final class ShardWrites {
-    /** What an erasure sends for a description from below feature level 9. Once that is empty, it is not stored again. */
-    private static final RoomChange CLEAR_DESCRIPTION = RoomChange.newBuilder()
-            .setAction(RoomAction.ROOM_ACTION_UPDATE)
-            .setDescription("")
-            .build();
-
-    private static final int CLEARING_BYTES_MAX = 2 << 10;
-
     private final ShardId shard;
     private final ReplicaState state;
     private final ShardMachine machine;
@@ -91,28 +79,23 @@ final class ShardWrites {
                 : Optional.empty();
     }
 
+    /** What removes data always passes. */
     private Optional<Error> exceedsQuota(SectionView section) {
+        return exceedsQuota(() -> isRestriction(section))
+                .filter(_ -> !section.ephemeral()
+                        && !(section.messages() == 1 && Restrictions.removesData(section.message(0))));
+    }
+
+    /** A restriction can be repeated without end, so it passes only up to twice the quota. */
+    private Optional<Error> exceedsQuota(BooleanSupplier isRestriction) {
         long max = machine.policy().getStoredBytesMax();
         long stored = machine.storedBytes();
-        if (max == 0 || stored < max || section.ephemeral() || passesQuota(section, stored / 2 < max)) {
+        if (max == 0 || stored < max || (stored / 2 < max && isRestriction.getAsBoolean())) {
             return Optional.empty();
         }
         String text = Checks.text(
                 "stored bytes of shard " + shard, stored, "less than " + max + ", its part of quota.storedBytes");
         return Optional.of(Errors.of(Reason.REASON_STORAGE_QUOTA_EXCEEDED, text, Map.of("quota", "storedBytes")));
-    }
-
-    /** What removes data always passes. Other restrictions can be repeated without end, so they have a limit. */
-    private static boolean passesQuota(SectionView section, boolean belowTwiceTheQuota) {
-        Change change = MessageFields.decode(section.message(0)).getChange();
-        RoomAction action = change.getRoom().getAction();
-        boolean removes = change.getKind() == ChangeKind.CHANGE_KIND_DELETE
-                || action == RoomAction.ROOM_ACTION_DELETE
-                || action == RoomAction.ROOM_ACTION_FORGET;
-        boolean clearsDescription = section.size() <= CLEARING_BYTES_MAX
-                && section.messages() == 1
-                && change.getRoom().equals(CLEAR_DESCRIPTION);
-        return clearsDescription || (isRestriction(section) && (removes || belowTwiceTheQuota));
     }
 
     private static boolean isRestriction(SectionView section) {
@@ -135,7 +118,9 @@ final class ShardWrites {
                 .addChannelsBuilder()
                 .setChannel(removal.getChannel())
                 .addMessages(body));
-        Optional<Error> refused = notice.isPresent() ? state.refusal.or(this::clockInDoubt) : clockInDoubt();
+        Optional<Error> refused = notice.isPresent()
+                ? state.refusal.or(this::clockInDoubt).or(() -> exceedsQuota(() -> true))
+                : clockInDoubt();
         return command(entry, refused, outcome -> ((CommandOutcome.Removed) outcome).result());
     }
 

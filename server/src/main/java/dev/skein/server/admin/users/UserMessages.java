@@ -27,6 +27,7 @@ import dev.skein.server.peer.Blocking;
 import dev.skein.server.peer.Requester;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Authors;
+import dev.skein.wire.Restrictions;
 import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,8 +88,8 @@ record UserMessages(MessagingServices messaging, String user) {
         var room = rooms(shard, ReadRoomsRequest.newBuilder().setDescribe(event.getChannel()));
         if (room.getDescribedMs() == 0
                 && room.getDescribed().getRoom().getDescription().equals(written)) {
-            Change.Builder clear = Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM);
-            clear.getRoomBuilder().setAction(RoomAction.ROOM_ACTION_UPDATE).setDescription("");
+            Change.Builder clear =
+                    Change.newBuilder().setKind(ChangeKind.CHANGE_KIND_ROOM).setRoom(Restrictions.CLEAR_DESCRIPTION);
             changeRoom(event.getChannel(), clear.build());
         }
     }

@@ -13,6 +13,7 @@ import dev.skein.backup.model.RestoreOptions;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Credential;
+import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
@@ -129,6 +130,17 @@ class TenantsIT {
                         .at("/error/code")
                         .asInt()));
         namesake.publish("hooli:lobby", OutgoingMessage.of("keep me"));
+        BlockingClient backend = cluster.client(Credential.apiKey(initech)).blocking();
+        backend.rooms().change("initech:lobby", RoomChange.update().withDescription(""));
+        Deletion announced = Deletion.of("initech:lobby", 1, 1).withNotice(OutgoingMessage.of("more bytes"));
+        assertEquals(
+                Reason.STORAGE_QUOTA_EXCEEDED,
+                assertThrows(
+                                SkeinException.class,
+                                () -> BlockingClient.await(cluster.client(Credential.apiKey(initech))
+                                        .deletions()
+                                        .delete(announced)))
+                        .reason());
 
         cluster.client(Credential.apiKey(initech))
                 .erasure()
