@@ -19,9 +19,6 @@ import java.util.Optional;
  */
 public final class LetterFormat {
 
-    public static final String HEADER_PREFIX = "skein-dead-letter-";
-    public static final String ORIGIN_HEADER = HEADER_PREFIX + "origin";
-
     /** Origins of one letter. Reached: the next letter in the chain is redacted. */
     public static final int ORIGINS_MAX = 8;
 
@@ -46,7 +43,7 @@ public final class LetterFormat {
 
     public static Header header(LetterLineage lineage) {
         return Header.newBuilder()
-                .setKey(ORIGIN_HEADER)
+                .setKey(LetterIds.ORIGIN_HEADER)
                 .setValue(ByteString.copyFrom(Base64.getEncoder().encode(lineage.toByteArray())))
                 .build();
     }
@@ -54,13 +51,7 @@ public final class LetterFormat {
     /** The lineage of a letter in a channel; empty if the header is missing or malformed. */
     public static Optional<LetterLineage> lineage(String channel, ByteString body) {
         try {
-            for (Header header : MessageBody.parseFrom(body).getHeadersList()) {
-                if (header.getKey().equals(ORIGIN_HEADER)) {
-                    byte[] bytes = Base64.getDecoder().decode(header.getValue().toByteArray());
-                    return Optional.of(resolve(LetterLineage.parseFrom(bytes), namespace(channel)));
-                }
-            }
-            return Optional.empty();
+            return LetterIds.lineage(MessageBody.parseFrom(body)).map(stored -> resolve(stored, namespace(channel)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
             return Optional.empty();
         }

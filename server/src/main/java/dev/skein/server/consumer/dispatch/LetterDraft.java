@@ -22,6 +22,7 @@ import dev.skein.server.consumer.letters.LetterSources;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.LetterIds;
 import dev.skein.wire.RoomChanges;
 import dev.skein.wire.SectionView;
 import java.util.LinkedHashMap;
@@ -88,7 +89,7 @@ final class LetterDraft {
         MessageBody.Builder whole = labels.clone().setPayload(original.getPayload());
         original.getHeadersList().stream()
                 .filter(header -> !header.getKey().startsWith(PublishCheck.RESERVED_HEADERS))
-                .filter(header -> !header.getKey().startsWith(LetterFormat.HEADER_PREFIX))
+                .filter(header -> !header.getKey().startsWith(LetterIds.HEADER_PREFIX))
                 .forEach(whole::addHeaders);
         MessageBody.Builder bare =
                 labels.clone().addHeaders(header("omitted", "headers")).setPayload(original.getPayload());
@@ -187,7 +188,7 @@ final class LetterDraft {
 
     private static Header header(String name, String value) {
         return Header.newBuilder()
-                .setKey(LetterFormat.HEADER_PREFIX + name)
+                .setKey(LetterIds.HEADER_PREFIX + name)
                 .setValue(ByteString.copyFromUtf8(value))
                 .build();
     }

@@ -5,6 +5,7 @@ import dev.skein.core.ChannelName;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.replication.consumer.LetterFormat;
+import dev.skein.wire.LetterIds;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ public record LetterLabels(String channel, long serial, long timeMillis, ByteStr
 
     private static final List<String> FIRST_HEADERS = Stream.of(
                     "group", "channel", "serial", "time-ms", "attempts", "reason")
-            .map(LetterFormat.HEADER_PREFIX::concat)
+            .map(LetterIds.HEADER_PREFIX::concat)
             .toList();
 
     /**
@@ -32,7 +33,7 @@ public record LetterLabels(String channel, long serial, long timeMillis, ByteStr
         List<Header> headers = message.getBody().getHeadersList();
         List<String> names = headers.stream().map(Header::getKey).toList();
         // A client's copy of a letter has the origin, but not the producer id.
-        boolean copy = names.contains(LetterFormat.ORIGIN_HEADER) && !LetterFormat.isLetter(message.getProducer());
+        boolean copy = names.contains(LetterIds.ORIGIN_HEADER) && !LetterFormat.isLetter(message.getProducer());
         if (message.getSequence() != 1 || Collections.indexOfSubList(names, FIRST_HEADERS) != 0 || copy) {
             return Optional.empty();
         }
@@ -54,7 +55,7 @@ public record LetterLabels(String channel, long serial, long timeMillis, ByteStr
 
     private static ByteString value(List<Header> headers, String name) {
         return headers.stream()
-                .filter(header -> header.getKey().equals(LetterFormat.HEADER_PREFIX + name))
+                .filter(header -> header.getKey().equals(LetterIds.HEADER_PREFIX + name))
                 .map(Header::getValue)
                 .findFirst()
                 .orElse(ByteString.EMPTY);

@@ -3,18 +3,14 @@ package dev.skein.backup.internal;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.skein.core.ChannelName;
 import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
-import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.ChannelState;
-import dev.skein.proto.replication.v1.LetterLineage;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.LetterIds;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -132,22 +128,11 @@ final class WithheldMessages {
 
     /** The namespaces of a dead letter's originals. An erasure in one of them has removed the letter too. */
     private static List<String> sourcesOfLetter(MessageBody letter) {
-        try {
-            for (Header header : letter.getHeadersList()) {
-                if (header.getKey().equals("skein-dead-letter-origin")) {
-                    return LetterLineage.parseFrom(
-                                    Base64.getDecoder().decode(header.getValue().toByteArray()))
-                            .getOriginsList()
-                            .stream()
-                            .map(origin ->
-                                    ChannelName.parse(origin.getChannel()).namespace())
-                            .toList();
-                }
-            }
-        } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
-            // A service can publish with a letter's producer id, and with any header.
-        }
-        return List.of();
+        // A restored letter can have any header, so no name is parsed.
+        return LetterIds.lineage(letter).stream()
+                .flatMap(lineage -> lineage.getOriginsList().stream())
+                .map(origin -> origin.getChannel().split(":", 2)[0])
+                .toList();
     }
 
     private boolean hasLostTarget(String channel, Change change) {
