@@ -106,9 +106,14 @@ public final class Caller implements UserStreams.Stream {
         if (share == SERVICE_SHARE) {
             share = user().isEmpty()
                     ? ((long) System.identityHashCode(connection) << 1) | 1
-                    : shareOfUser(tenant().isEmpty() ? user() : tenant() + "\0" + user());
+                    : shareOfUser(nameIn(tenant(), user()));
         }
         return share;
+    }
+
+    /** Tells a user from their namesakes in other tenants. Empty for a guest. */
+    public static String nameIn(String tenant, String user) {
+        return tenant.isEmpty() || user.isEmpty() ? user : tenant + "\0" + user;
     }
 
     /** The {@link #share} of a user with this name. */

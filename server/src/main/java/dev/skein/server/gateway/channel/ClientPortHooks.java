@@ -97,6 +97,7 @@ public final class ClientPortHooks implements ChannelHooks {
         Requests(Caller caller, Loop loop) {
             this.caller = caller;
             this.client = new ClientHooks(hooks, loop, time, ClientHooks.GRPC, caller.clientId(), false);
+            client.belongsTo(caller.tenant());
         }
 
         @Override

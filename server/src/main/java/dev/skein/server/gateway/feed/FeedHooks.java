@@ -50,6 +50,7 @@ final class FeedHooks {
     /** Gives {@code approved} the time at which the approval expires. */
     void subscribe(Hook hook, @Nullable Caller caller, String channel, LongConsumer approved, Consumer<Error> refused) {
         String user = caller == null ? "" : caller.user();
+        hooks.belongsTo(caller == null ? "" : caller.tenant());
         hooks.attach(
                 caller == null ? ByteString.EMPTY : caller.connectionClaims().meta());
         hooks.inChannel(hook, user, channel, ByteString.EMPTY, outcome -> {

@@ -6,6 +6,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.edge.v1.HookRequest;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.HookConfig;
 import dev.skein.server.config.HookConfig.Event;
@@ -48,6 +49,7 @@ public final class ClientHooks {
 
     private Map<String, String> emulatedHeaders = Map.of();
     private ByteString meta = ByteString.EMPTY;
+    private String tenant = "";
     private int inFlight;
     private int reads;
     private boolean closed;
@@ -99,6 +101,11 @@ public final class ClientHooks {
             }
         });
         emulatedHeaders = Map.copyOf(kept);
+    }
+
+    /** From now on, its user waits apart from their namesakes in other tenants. */
+    public void belongsTo(String tenant) {
+        this.tenant = tenant;
     }
 
     /** Replaces the connection's meta, unless the new one is empty. */
@@ -278,12 +285,10 @@ public final class ClientHooks {
             headers.put(TraceParents.HEADER, request.getTraceparent());
         }
         byte[] body = Codecs.JSON.write(request.build());
+        String user = Caller.nameIn(tenant, request.getUser());
         return call.sharesLimit
-                ? hooks.readQueues.submit(
-                        request.getUser(),
-                        client.hashCode() + reads++,
-                        () -> call.hook.call(request.getUser(), headers, body))
-                : call.hook.call(request.getUser(), headers, body);
+                ? hooks.readQueues.submit(user, client.hashCode() + reads++, () -> call.hook.call(user, headers, body))
+                : call.hook.call(user, headers, body);
     }
 
     /**

@@ -35,6 +35,7 @@ final class ClientConnection {
 
     private boolean ended;
     private boolean extensions;
+    private String tenant = "";
 
     /** What the parts of a session ask of the whole. */
     interface Owner {
@@ -105,10 +106,15 @@ final class ClientConnection {
         info = info.toBuilder().setConnInfo(connectionInfo).build();
     }
 
+    void belongsTo(String tenant) {
+        this.tenant = tenant;
+    }
+
     ClientHooks hooks() {
         if (hooks == null) {
             hooks = new ClientHooks(parts.hooks(), loop, parts.time(), opening, id, codec().isText());
         }
+        hooks.belongsTo(tenant);
         return hooks;
     }
 

@@ -126,6 +126,7 @@ final class SessionCredential {
             return false;
         }
         granted.keepAddress(client.address());
+        client.belongsTo(granted.tenant());
         granted.rights().atGateway(client.subscriptions());
         caller = granted;
         return true;

@@ -54,7 +54,7 @@ public record BlockCheck(ShardMap shards, RoomSource rooms) {
         return rooms.read(
                         shards.shardOf(direct).orElse(publish.shard()),
                         query,
-                        new Requester(Caller.shareOfUser(author), Context.ROOT))
+                        new Requester(Caller.shareOfUser(Caller.nameIn(direct.namespace(), author)), Context.ROOT))
                 .handle((found, failure) -> {
                     if (failure != null) {
                         return Optional.of(Errors.overloaded("cannot tell whether the user has blocked you: "

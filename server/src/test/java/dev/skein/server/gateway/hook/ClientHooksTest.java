@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,6 +157,22 @@ class ClientHooksTest {
 
         assertEquals(HookLimits.CLIENT_IN_FLIGHT_MAX - 1, backend.open.size());
         assertEquals(20 - backend.open.size(), outcomes.size());
+    }
+
+    @Test
+    void aUsersReadsDoNotDelayTheirNamesakeInAnotherTenant() {
+        List<String> rooms = IntStream.range(0, 20).mapToObj(i -> "room" + i).toList();
+        FakeBackend reads = new FakeBackend(loop, "event: subscribe");
+        List<Integer> inFlight = new ArrayList<>();
+        for (String tenant : List.of("acme", "acme", "globex")) {
+            var request = reads.hooks.request("websocket", new DefaultHttpHeaders());
+            ClientHooks ann = new ClientHooks(reads.hooks, loop, loop, request, "c" + inFlight.size(), true);
+            ann.belongsTo(tenant);
+            ann.read("ann", rooms, true, null, _ -> {});
+            inFlight.add(reads.open.size() / HookLimits.CLIENT_IN_FLIGHT_MAX);
+        }
+
+        assertEquals(List.of(1, 1, 2), inFlight);
     }
 
     @Test
