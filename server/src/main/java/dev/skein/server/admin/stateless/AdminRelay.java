@@ -236,7 +236,9 @@ public final class AdminRelay extends HandlerRegistry implements AdminCalls {
 
         @Override
         public void onHalfClose() {
-            upstream.halfClose();
+            if (!tooEarly) {
+                upstream.halfClose();
+            }
         }
 
         @Override

@@ -33,6 +33,8 @@ import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.admin.v1.AuditHoldings;
+import dev.skein.proto.admin.v1.EraseUserRequest;
+import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.SyncAuditRequest;
 import dev.skein.proto.gossip.v1.ExchangeRequest;
 import dev.skein.proto.gossip.v1.GossipGrpc;
@@ -44,7 +46,14 @@ import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
 import dev.skein.server.testing.TestNodes;
 import dev.skein.systemtests.tls.Caller.Outcome;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -287,6 +296,42 @@ class GatewayNodesIT {
         assertEquals(Outcome.SERVED, caller.call(GossipGrpc.getExchangeMethod(), gossip("gw-9", "us", true)));
     }
 
+    /** A storage node of the last release would ignore the namespace, and act on the user of every tenant. */
+    @Test
+    void belowFeatureLevelNineAGatewayRelaysNoCallThatNamesATenant(@TempDir Path other) throws IOException {
+        TlsNodes held = new TlsNodes(other, AUTHORITY, "eu");
+        AUTHORITY.server("skein://test/gateway/eu").write(other, "gateways");
+        SkeinServer node =
+                SkeinServer.start(SkeinConfig.parse(held.text("eu") + access + "  featureLevelMax: 8\n", "test.yaml"));
+        SkeinServer relay = startGateway("gw-eu", "eu", held, access);
+        // The Java client asks for the level by itself, so this is a generated one.
+        ChannelCredentials trust = TlsChannelCredentials.newBuilder()
+                .trustManager(held.trust().toFile())
+                .build();
+        ManagedChannel channel =
+                Grpc.newChannelBuilder(relay.clientAddress(), trust).build();
+        Metadata key = new Metadata();
+        key.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "ApiKey " + ROOT);
+        var erasure =
+                ErasureGrpc.newBlockingStub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(key));
+        EraseUserRequest request = EraseUserRequest.newBuilder()
+                .setUser("ann")
+                .setNamespace("acme")
+                .build();
+        try {
+            String refusal = assertThrows(StatusRuntimeException.class, () -> erasure.eraseUser(request))
+                    .getMessage();
+
+            assertTrue(
+                    refusal.endsWith("at a gateway-only node, this call needs feature level 9; finish the upgrade"),
+                    refusal);
+        } finally {
+            channel.shutdownNow();
+            relay.closeAtOnce();
+            node.closeAtOnce();
+        }
+    }
+
     @Test
     void aGatewayWithoutAccessControlIsRefused() {
         StartException refused = assertThrows(StartException.class, () -> startGateway("gw-open", ""));
@@ -346,8 +391,12 @@ class GatewayNodesIT {
     }
 
     private static SkeinServer startGateway(String id, String options) throws IOException {
+        return startGateway(id, "us", nodes, options);
+    }
+
+    private static SkeinServer startGateway(String id, String region, TlsNodes of, String options) throws IOException {
         String tls = "  tls: {certificate: '%1$s/gateways.pem', key: '%1$s/gateways-key.pem', trust: '%1$s/ca.pem'}\n"
-                .formatted(directory);
-        return SkeinServer.start(TestNodes.gateway(id, "us", nodes.peer("us"), tls + options));
+                .formatted(of.trust().getParent());
+        return SkeinServer.start(TestNodes.gateway(id, region, of.peer(region), tls + options));
     }
 }
