@@ -8,7 +8,7 @@ import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import { Feed } from './feed.js';
 import type { Send } from './lane.js';
 import {
-  type Author, checkChannel, copyData, copyOptions, DATA_BYTES_MAX, type Mentions, type MessageOptions, type Page,
+  type Author, checkChannel, copyData, copyOptions, DATA_BYTES_MAX, type Mentions, type SendOptions, type Page,
   type Receipt, sizeOf, toPage, type WirePage,
 } from './messages.js';
 import { Outbox, type OutboxOptions, type PendingMessage } from './outbox.js';
@@ -95,7 +95,7 @@ export class Skein {
    * Publishes exactly once, after this client's earlier messages to the channel. If it rejects without
    * `outcomeUnknown`, the message will never appear.
    */
-  async publish(channel: string, data: unknown, options?: MessageOptions): Promise<Receipt> {
+  async publish(channel: string, data: unknown, options?: SendOptions): Promise<Receipt> {
     this.#checkOpen();
     checkChannel(channel);
     return this.#outbox.add(channel, copyData(data), undefined, copyOptions(options));

@@ -1,7 +1,7 @@
 import { backoffMs, Deferred, randomId, Timer } from './async.js';
 import { type Change, toWireChange } from './changes.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
-import { type MessageOptions, type Receipt, sizeOf, toReceipt, toWireOptions, type WireReceipt } from './messages.js';
+import { type SendOptions, type Receipt, sizeOf, toReceipt, toWireOptions, type WireReceipt } from './messages.js';
 
 /** Messages of one channel that are in flight together. */
 const WINDOW = 64;
@@ -20,7 +20,7 @@ export interface StoredMessage {
   channel: string;
   data: unknown;
   change?: Change;
-  options?: MessageOptions;
+  options?: SendOptions;
   /** Empty for a read marker. */
   producer: string;
   sequence: number;
@@ -90,7 +90,7 @@ export class Lane {
     private readonly numbered: boolean,
   ) {}
 
-  add(data: unknown, change?: Change, options?: MessageOptions): Promise<Receipt> {
+  add(data: unknown, change?: Change, options?: SendOptions): Promise<Receipt> {
     if (this.entries.every(({ restored = false }) => restored) && Date.now() >= this.#producerEndMs) {
       this.#renumber(this.entries.length);
     }
@@ -154,7 +154,8 @@ export class Lane {
       bytes += attempt.bytes;
       this.#attempts.push(attempt);
       const number = this.numbered && { producer, sequence, confirmed: first.sequence - 1 };
-      void send({ channel, data, change, ...(options && toWireOptions(options)), ...number }, !this.numbered)
+      const traced = options?.traceparent === undefined ? {} : { traceparent: options.traceparent };
+      void send({ channel, data, change, ...(options && toWireOptions(options)), ...traced, ...number }, !this.numbered)
         .then(toReceipt, toError)
         .then((outcome) => this.#answered(attempt, outcome));
     }

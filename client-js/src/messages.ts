@@ -41,6 +41,11 @@ export interface MessageOptions extends Mentions {
   thread?: number;
 }
 
+export interface SendOptions extends MessageOptions {
+  /** The W3C trace context of what caused the message. An invalid one is ignored. */
+  traceparent?: string;
+}
+
 export interface Message<T = unknown> extends MessageOptions {
   /** 0 for an ephemeral message. */
   serial: number;
@@ -132,13 +137,13 @@ export function copyData(data: unknown): unknown {
 }
 
 /** A checked copy; undefined if nothing is set. The gateway checks the values. */
-export function copyOptions(options: MessageOptions = {}): MessageOptions | undefined {
-  const { thread, mentions, mentionsEverybody, ...rest } = options;
+export function copyOptions(options: SendOptions = {}): SendOptions | undefined {
+  const { thread, mentions, mentionsEverybody, traceparent, ...rest } = options;
   const unknown = Object.keys(rest);
-  check(unknown.length === 0, 'option', unknown[0], 'only thread, mentions, mentionsEverybody');
+  check(unknown.length === 0, 'option', unknown[0], 'only thread, mentions, mentionsEverybody, traceparent');
   check(thread === undefined || (Number.isSafeInteger(thread) && thread > 0), 'thread', thread, 'a serial');
-  const isSet = thread !== undefined || mentions !== undefined || mentionsEverybody !== undefined;
-  return isSet ? (copyData(options) as MessageOptions) : undefined;
+  const isSet = [thread, mentions, mentionsEverybody, traceparent].some((value) => value !== undefined);
+  return isSet ? (copyData(options) as SendOptions) : undefined;
 }
 
 export function toWireOptions({ thread, mentions, mentionsEverybody }: MessageOptions = {}): object {

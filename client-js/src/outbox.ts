@@ -2,7 +2,7 @@ import type { Change } from './changes.js';
 import { check, ErrorCode, SkeinError } from './errors.js';
 import { type Identity, UserBinding } from './identity.js';
 import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
-import { copyData, copyOptions, type MessageOptions, type Receipt } from './messages.js';
+import { copyData, copyOptions, type SendOptions, type Receipt } from './messages.js';
 import type { RoomChange } from './room-change.js';
 
 const PENDING_MAX = 10_000;
@@ -24,7 +24,7 @@ export interface OutboxOptions {
 }
 
 /** A message whose outcome is not known yet. */
-export interface PendingMessage extends MessageOptions {
+export interface PendingMessage extends SendOptions {
   channel: string;
   data: unknown;
   change?: Change;
@@ -106,7 +106,7 @@ export class Outbox implements LaneOwner {
     return refusal;
   }
 
-  add(channel: string, data: unknown, change?: Change, options?: MessageOptions): Promise<Receipt> {
+  add(channel: string, data: unknown, change?: Change, options?: SendOptions): Promise<Receipt> {
     this.#takeOver();
     const count = [...this.#lanes.values()].reduce((sum, lane) => sum + lane.entries.length, 1);
     if (count > PENDING_MAX) {

@@ -155,6 +155,15 @@ test('bad input is refused clearly', async (t) => {
   await assert.rejects(new SkeinApi({ gateways, apiKey: 'wrong' }).publish('hall', 1), { code: 101 });
 });
 
+test('a trace context is stored with its message', async (t) => {
+  const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
+  const ann = connect(t, 'ann');
+  await ann.publish('traced', 1, { traceparent });
+
+  const { messages } = await ann.history('traced');
+  assert.equal(messages[0].tags.traceparent, traceparent);
+});
+
 test('a webhook is verified and names the author', async (t) => {
   const server = createServer().listen(webhookPort, '127.0.0.1');
   t.after(() => server.close().closeAllConnections());
