@@ -213,6 +213,32 @@ class ArchiveIT {
     }
 
     @Test
+    void aLibrarysLogIsJsonToo() throws IOException {
+        List<Integer> ports = Ports.free(3);
+        String config = """
+                cluster:
+                  name: test
+                  regions: [us]
+                  nodes: [{id: a, region: us, zone: a, peer: '127.0.0.1:%d', client: '127.0.0.1:%d'}]
+                  namespaces: [{name: default, shards: 1}]
+                node:
+                  id: a
+                  transport: plaintext
+                  dataDirectory: json-data
+                  logFormat: json
+                  tracing: {endpoint: 'http://127.0.0.1:%d/v1/traces', sampleOneIn: 1}
+                """.formatted(ports.toArray());
+        try (Shell node =
+                installation.start("cat > json.yaml <<END\n" + config + "END\nexec skein server --config json.yaml")) {
+            node.awaitOutput("ready node=a");
+            installation.run(0, "skein publish room hello --endpoints 127.0.0.1:" + ports.get(1));
+
+            // The exporter logs through java.util.logging that nobody listens at its endpoint.
+            node.awaitOutput("\"logger\":\"io.opentelemetry");
+        }
+    }
+
+    @Test
     void devNamesATakenPort() throws IOException {
         int port = freePort();
         try (ServerSocket taken = new ServerSocket(port + 2, 1, InetAddress.getLoopbackAddress())) {

@@ -9,6 +9,7 @@ import dev.skein.client.HistoryQuery;
 import dev.skein.client.Mentions;
 import dev.skein.client.Message;
 import dev.skein.client.RoomChange;
+import dev.skein.client.erasure.Erasure;
 import dev.skein.client.erasure.UserErasureReport;
 import dev.skein.systemtests.model.nodes.Calls;
 import dev.skein.systemtests.model.nodes.Nodes;
@@ -56,16 +57,31 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages, RoomSteps ro
     }
 
     void eraseUser(Operation.EraseUser step) {
+        String namespace = step.namespace();
+        if (!namespace.isEmpty() && !model.namespaces().contains(namespace)) {
+            return;
+        }
         nodes.awaitSettled();
+        Erasure erasure = nodes.near(step.via()).client().erasure();
         UserErasureReport report = retry(() -> await(
-                nodes.near(step.via()).client().erasure().eraseUser(step.user(), "", Calls.TIMEOUT, progress -> {})));
+                namespace.isEmpty()
+                        ? erasure.eraseUser(step.user(), "", Calls.TIMEOUT, _ -> {})
+                        : erasure.eraseUserIn(namespace, step.user(), "", Calls.TIMEOUT, _ -> {})));
         expect(report.erased(), "erasure of " + step.user(), report, "nothing pending");
-        for (String channel : model.channels("")) {
+        for (String channel : model.channels(namespace.isEmpty() ? "" : namespace + ":")) {
             follow(channel, step.user());
         }
         Change forget = Change.ofRoom(RoomChange.of(RoomChange.Action.FORGET, step.user()));
         model.recordErasure(new Model.Erasure(
-                item -> names(item, step.user()) && !item.isByModerator(), messages.changeItem("", forget, false)));
+                namespace,
+                item -> names(item, step.user()) && !item.isByModerator(),
+                messages.changeItem("", forget, false)));
+        // Other namespaces may still have the bytes of their own deletions.
+        for (String other : model.namespaces()) {
+            if (!namespace.isEmpty() && !other.equals(namespace) && !other.equals(Model.LETTER_NAMESPACE)) {
+                var _ = retry(() -> await(erasure.awaitNamespace(other, Calls.TIMEOUT)));
+            }
+        }
         Disks.check(nodes, model);
         nodes.users().renew(step.user());
     }

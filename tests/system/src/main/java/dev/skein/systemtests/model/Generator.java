@@ -23,6 +23,10 @@ final class Generator {
     static final List<String> NAMESPACES = List.of("red", "blue");
 
     private final SplittableRandom random;
+
+    /** Decides which removals concern a tenant, apart from the choice of steps. */
+    private final SplittableRandom tenants;
+
     private final List<Operation> sequence = new ArrayList<>();
     private final List<Runnable> choices = new ArrayList<>();
 
@@ -44,9 +48,10 @@ final class Generator {
         compacts = Math.floorMod(seed, 6) == 5;
         participants = changes && Math.floorMod(seed, 12) >= 6;
         random = new SplittableRandom(seed);
+        tenants = new SplittableRandom(~seed);
         offer(16, this::publish);
         offer(1, () -> new Operation.Republish(site(), channel()));
-        offer(6, this::delete);
+        offer(6, () -> sometimesAtQuota(delete()));
         offer(4, () -> new Operation.Attach(site(), channel()));
         offer(2, Operation.PassHour::new);
         offer(2, Operation.Erase::new);
@@ -70,7 +75,7 @@ final class Generator {
         choices.addAll(Collections.nCopies(random.nextInt(4) + (restoresLosses ? 4 : 0), this::outage));
         if (changes) {
             offer(24, this::change);
-            offer(2, () -> new Operation.EraseUser(site(), pick(Fold.USERS)));
+            offer(2, this::eraseUser);
         }
         if (participants) {
             offer(50, this::changeRoom);
@@ -211,8 +216,21 @@ final class Generator {
         return oneIn(6) ? namespace() + ":" + RoomModel.DIRECT : channel();
     }
 
-    private Operation delete() {
+    private Operation.Delete delete() {
         return new Operation.Delete(site(), channel(), random.nextInt(4), random.nextInt(4), oneIn(5));
+    }
+
+    private Operation sometimesAtQuota(Operation.Delete step) {
+        return !step.notice() && tenants.nextInt(4) == 0
+                ? new Operation.AtQuota(step.via(), step.channel(), step)
+                : step;
+    }
+
+    private Operation eraseUser() {
+        String namespace = tenants.nextBoolean() ? "" : NAMESPACES.get(tenants.nextInt(NAMESPACES.size()));
+        Operation.EraseUser step = new Operation.EraseUser(site(), pick(Fold.USERS), namespace);
+        String channel = NAMESPACES.getFirst() + ":" + Model.CHANNELS.getFirst();
+        return tenants.nextInt(3) == 0 ? new Operation.AtQuota(step.via(), channel, step) : step;
     }
 
     private Operation createNamespace(String name) {

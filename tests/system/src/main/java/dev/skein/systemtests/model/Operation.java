@@ -112,8 +112,20 @@ sealed interface Operation {
         }
     }
 
-    /** Erases a user, and searches the disks. */
-    record EraseUser(Site via, String user) implements Operation {
+    /** Runs a step that removes data while a channel's namespace is beyond its quota of stored bytes. */
+    record AtQuota(Site via, String channel, Operation removal) implements Operation {
+        @Override
+        public void apply(Trial trial) throws IOException {
+            trial.quotas.run(this, trial);
+        }
+    }
+
+    /** Erases a user in one namespace, or in all if that is empty, and searches the disks. */
+    record EraseUser(Site via, String user, String namespace) implements Operation {
+        EraseUser(Site via, String user) {
+            this(via, user, "");
+        }
+
         @Override
         public void apply(Trial trial) {
             trial.changes.eraseUser(this);

@@ -23,6 +23,7 @@ final class Trial {
     final ChangeSteps changes;
     final RoomSteps rooms;
     final NamespaceSteps namespaces;
+    final QuotaSteps quotas;
     final GroupSteps groups;
     final CompactionSteps compaction;
     final AccessSteps access;
@@ -48,6 +49,7 @@ final class Trial {
         subscribers = new Subscribers(nodes, model, rooms);
         messages = new MessageSteps(nodes, model, readers, subscribers);
         namespaces = new NamespaceSteps(nodes, model, readers, subscribers, backup);
+        quotas = new QuotaSteps(nodes, model, messages);
         this.rooms = new RoomSteps(nodes, model, messages);
         changes = new ChangeSteps(nodes, model, messages, this.rooms);
         groups = new GroupSteps(nodes, model, receiver);

@@ -94,6 +94,26 @@ class ModelIT {
     }
 
     @Test
+    void aTenantsErasureAtItsQuotaReachesOnlyThatTenantAndItsBackup(@TempDir Path directory) throws IOException {
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, true, true),
+                new Operation.CreateNamespace("blue", 1, Policy.UNLIMITED, false, true, false),
+                new Operation.ChangeRoom(
+                        Site.US, "red:room.1", "ann", true, RoomChange.create().withDescription("1")),
+                new Operation.Publish(Site.US, "red:room.1", 4, "", 0, false),
+                new Operation.Publish(Site.US, "blue:room.1", 4, "", 0, false),
+                new Operation.Backup(Site.US),
+                new Operation.AtQuota(Site.US, "red:room.1", new Operation.EraseUser(Site.GATEWAY, "ann", "red")),
+                new Operation.AtQuota(
+                        Site.US, "blue:room.1", new Operation.Delete(Site.US, "blue:room.1", 0, 1, false)),
+                new Operation.Publish(Site.US, "red:room.1", 1, "", 0, false),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "red", 2, 1, false),
+                new Operation.Restore("blue", "blue", 1, 1, false));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Optional.empty(), Progress.silent()));
+    }
+
+    @Test
     void aRestoreKeepsMessagesFromBeforeRetentionByKeyWasSwitchedOn(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
                 new Operation.CreateNamespace("red", 1, Policy.UNLIMITED, false, false, false),

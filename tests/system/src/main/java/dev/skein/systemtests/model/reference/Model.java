@@ -36,10 +36,11 @@ public final class Model {
     /**
      * A user's erasure.
      *
+     * @param namespace where it took place; empty: everywhere
      * @param removes whether it deletes a message
      * @param forget the change that takes the user out of a room
      */
-    public record Erasure(Predicate<Item> removes, Item forget) {}
+    public record Erasure(String namespace, Predicate<Item> removes, Item forget) {}
 
     /** A message in its channel. */
     public record Placed(String channel, long serial, Item item) {}
@@ -210,7 +211,10 @@ public final class Model {
         if (undoRemovals && !since.isEmpty()) {
             namespace(target).takeSettingsOf(since);
         }
-        newest.erasures.stream().skip(backup.erasures.size()).forEach(erasure -> repeat(erasure, namespace(target)));
+        newest.erasures.stream()
+                .skip(backup.erasures.size())
+                .filter(erasure -> List.of("", source, target).contains(erasure.namespace))
+                .forEach(erasure -> repeat(erasure, namespace(target)));
         NamespaceModel later = newest.namespaces.get(source);
         if (later != null && later.identity.equals(namespace(target).identity)) {
             namespace(target).takeRoomsOf(later, undoRemovals);
