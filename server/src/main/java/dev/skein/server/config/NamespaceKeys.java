@@ -105,7 +105,7 @@ final class NamespaceKeys {
             .help("Largest message. Higher: others wait longer behind it.");
     static final Option<PayloadFormat> PAYLOAD = NAMESPACES.constant("payload", PayloadFormat.PAYLOAD_FORMAT_ANY)
             .help("any, json or json_object: what every publisher must send. Choose json where browsers subscribe.")
-            .details("A payload that is not JSON disconnects a JSON client.");
+            .details("A payload that is not JSON reaches a JSON client only in base64.");
     static final Option<Boolean> CHANGES = NAMESPACES.value("changes", false, ValueType.FLAG)
             .help("Edits, appends, reactions and read markers. Costs a row in the store for each message.")
             .details("It cannot be switched off, or combined with `latestPerKey`.");
