@@ -79,7 +79,7 @@ class ConsoleSystemTest {
         console.tabTo("[data-node=us-a] a");
         Page ofTheLost =
                 Page.open(nodeJs, page("us", "/console"), 1280, 600, "light").await(HEADLINE + ".startsWith('All 3')");
-        Page ann = Page.open(nodeJs, page("us", "/console/chat"), 900, 640, "light");
+        Page ann = Page.open(nodeJs, page("us", "/console/chat"), 1280, 640, "light");
         Page bob = Page.open(nodeJs, page("ap", "/console/chat"), 390, 640, "dark");
         ann.await(servedBy("us"));
         bob.await(servedBy("ap"));
@@ -117,8 +117,8 @@ class ConsoleSystemTest {
         ann.say("back, by another region");
         bob.await(shown(13));
         console.picture(PICTURES.resolve("console-region-lost.png"), true);
-        ann.picture(PICTURES.resolve("chat.png"), false);
-        bob.picture(PICTURES.resolve("chat-phone.png"), false);
+        ann.picture(PICTURES.resolve("console-chat-1280.png"), false);
+        bob.picture(PICTURES.resolve("console-chat-390.png"), false);
         for (Page each : List.of(ann, bob)) {
             assertEquals(
                     "no gap, no duplicate",
