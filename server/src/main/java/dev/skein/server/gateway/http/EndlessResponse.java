@@ -52,6 +52,8 @@ public final class EndlessResponse extends ChannelInboundHandlerAdapter {
         HttpResponse head = Answers.head(request, type);
         head.headers().set("X-Accel-Buffering", "no");
         HttpUtil.setTransferEncodingChunked(head, true);
+        // Otherwise a client or proxy sends its next request into the closing connection.
+        HttpUtil.setKeepAlive(head, false);
         context.channel().writeAndFlush(head);
         if (context.isRemoved()) {
             // The connection closed before the response began.

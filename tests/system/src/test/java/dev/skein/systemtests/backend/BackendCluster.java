@@ -1,5 +1,6 @@
 package dev.skein.systemtests.backend;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.skein.backend.Token;
@@ -114,9 +115,10 @@ final class BackendCluster implements AutoCloseable {
         for (int i = 0; i < headers.length; i += 2) {
             request.header(headers[i], headers[i + 1]);
         }
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofLines())
-                .join()
-                .body();
+        var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofLines())
+                .join();
+        assertEquals(List.of("close"), response.headers().allValues("Connection"));
+        return response.body();
     }
 
     @Override
