@@ -8,7 +8,10 @@ import dev.skein.proto.replication.v1.LetterLineage;
 import java.util.Base64;
 import java.util.Optional;
 
-/** The producer ids of dead letters. Nodes refuse them from clients, so they prove that a group wrote a message. */
+/**
+ * What identifies a dead letter and its originals. Nodes refuse a letter's producer id from clients, so it proves that
+ * a group wrote the message.
+ */
 public final class LetterIds {
 
     public static final String HEADER_PREFIX = "skein-dead-letter-";

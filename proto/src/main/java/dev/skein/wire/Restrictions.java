@@ -58,7 +58,6 @@ public final class Restrictions {
             case ROOM_ACTION_MUTE -> change.getMuteMs() != 0;
             // Only the shard knows the present role, so this includes the promotion of a member to moderator.
             case ROOM_ACTION_SET_ROLE -> change.getRole() != RoomRole.ROOM_ROLE_OWNER;
-
             case ROOM_ACTION_UPDATE ->
                 !change.hasDescription()
                         && !RoomChanges.hasWritingRules(change)
